@@ -125,7 +125,7 @@ export class FaultController {
     const { clock, events } = this.deps;
     const state = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
-    const desired = desiredState(object, isInstant, clock.now());
+    const desired = desiredState(object, clock.now(), { isInstant });
 
     const { deletionTimestamp, finalizers = [] } = object.metadata;
     if (!deletionTimestamp && !finalizers.includes(FINALIZER)) {
@@ -191,7 +191,7 @@ export class FaultController {
     this.recordEvents(object, before, after);
     await write(after);
 
-    if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
+    if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, { isInstant })) {
       await this.patch(object, {
         metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) },
       });
@@ -280,8 +280,8 @@ export class FaultController {
         record,
         isInjected ? "Apply" : "Recover",
         message,
-        false,
         this.deps.clock.now(),
+        { failed: false },
       );
     };
     return [...sources, ...records.filter((record) => !isSource(record)).map(mirrorSources)];
@@ -302,7 +302,7 @@ export class FaultController {
     const fault = activeFaults.get(id);
     const isInjected = record.phase === "Injected";
     const applied = (message: string) =>
-      isInjected ? record : recordAttempt(record, "Apply", message, false, clock.now());
+      isInjected ? record : recordAttempt(record, "Apply", message, clock.now(), { failed: false });
     const isInstant = this.kind.isInstant(object.spec);
 
     if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
@@ -312,9 +312,11 @@ export class FaultController {
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
         activeFaults.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
-        return isInjected ? recordAttempt(record, "Recover", message, false, clock.now()) : record;
+        return isInjected
+          ? recordAttempt(record, "Recover", message, clock.now(), { failed: false })
+          : record;
       } catch (error) {
-        return recordAttempt(record, "Recover", errorMessage(error), true, clock.now());
+        return recordAttempt(record, "Recover", errorMessage(error), clock.now(), { failed: true });
       }
     }
 
@@ -344,8 +346,8 @@ export class FaultController {
         { ...record, phase: "Not Injected" },
         "Apply",
         errorMessage(error),
-        true,
         clock.now(),
+        { failed: true },
       );
     }
   }

@@ -14,7 +14,7 @@ export function isFaultFinished(kind: string, object: Stored<ChaosObject>, nowMs
   if (!records) return true;
   const isInstant = faultKind(kind).isInstant(spec);
   if (isInstant) return records.every(({ phase }) => phase === "Injected");
-  const desired = desiredState(object, isInstant, nowMs);
+  const desired = desiredState(object, nowMs, { isInstant });
   return (
     desired.phase === "Stop" &&
     desired.why === "over" &&

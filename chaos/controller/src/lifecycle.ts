@@ -31,8 +31,8 @@ export type DesiredState =
  */
 export function desiredState(
   { metadata, spec }: Stored<ChaosObject>,
-  isInstant: boolean,
   nowMs: number,
+  { isInstant }: { isInstant: boolean },
 ): DesiredState {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
@@ -51,7 +51,7 @@ export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean =
 /** Whether the finalizer of a deleted object can be removed. */
 export const canRemoveFinalizer = (
   { metadata, status }: ChaosObject,
-  isInstant: boolean,
+  { isInstant }: { isInstant: boolean },
 ): boolean =>
   metadata.annotations?.[CLEAN_FINALIZER] === "forced" ||
   isInstant ||
@@ -74,8 +74,8 @@ export function recordAttempt(
   record: TargetRecord,
   operation: "Apply" | "Recover",
   message: string,
-  failed: boolean,
   nowMs: number,
+  { failed }: { failed: boolean },
 ): TargetRecord {
   const last = record.events.at(-1);
   // Each status change triggers an immediate retry, so a repeated failure is only recorded once, to

@@ -10,7 +10,7 @@ const withPods = (spec: object) =>
     metadata: { name: "x", namespace: "shop" },
     spec: { template: { spec } },
   });
-const mount = (readOnly: boolean) =>
+const mount = ({ readOnly }: { readOnly: boolean }) =>
   withPods({
     volumes: [{ name: "data", hostPath: { path: "/data" } }],
     containers: [{ volumeMounts: [{ name: "data", readOnly }] }],
@@ -18,8 +18,8 @@ const mount = (readOnly: boolean) =>
 
 test("shared storage, cluster-scoped objects and host ports rule out parallel copies", () => {
   const find = (...objects: KubeObject[]) => findCopyProblem(objects) ?? "";
-  assert.equal(find(mount(true), create("Namespace")), "");
-  assert.match(find(mount(false)), /share the storage/);
+  assert.equal(find(mount({ readOnly: true }), create("Namespace")), "");
+  assert.match(find(mount({ readOnly: false })), /share the storage/);
   assert.match(find(create("ClusterRole")), /cluster-scoped/);
   assert.match(
     find(withPods({ containers: [{ ports: [{ hostPort: 80 }] }] })),

@@ -61,11 +61,14 @@ export function relocate(objects: readonly KubeObject[], placement: Placement): 
    * Rewrites a value recursively.
    * @param isData whether the value's keys are the user's, and so say nothing about its contents
    */
-  function visit(value: unknown, field: string, isData: boolean): unknown {
-    if (Array.isArray(value)) return value.map((item) => visit(item, field, isData));
+  function visit(value: unknown, field: string, { isData }: { isData: boolean }): unknown {
+    if (Array.isArray(value)) return value.map((item) => visit(item, field, { isData }));
     if (isObject(value)) {
       const hasData = isData || DATA_FIELDS.includes(field);
-      const entries = Object.entries(value).map(([key, each]) => [key, visit(each, key, hasData)]);
+      const entries = Object.entries(value).map(([key, each]) => [
+        key,
+        visit(each, key, { isData: hasData }),
+      ]);
       return Object.fromEntries(entries);
     }
 
@@ -77,7 +80,7 @@ export function relocate(objects: readonly KubeObject[], placement: Placement): 
   return objects
     .filter(({ kind }) => kind !== "Namespace")
     .map((original) => {
-      const object = visit(original, "", false) as KubeObject;
+      const object = visit(original, "", { isData: false }) as KubeObject;
       if (object.kind === "Service") releaseAddresses(object as Service);
       if (object.kind === "Ingress") prefixHosts(object as Ingress, placement);
       if (object.kind === "Secret") rewriteSecret(object as Secret, rewrite);

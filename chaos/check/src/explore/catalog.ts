@@ -42,8 +42,8 @@ export const touchesNodes = ({ action }: CatalogFault): boolean =>
 function createFault(
   action: ExploreAction,
   text: string,
-  needsLeader: boolean,
   fields: object,
+  { needsLeader }: { needsLeader: boolean },
 ): CatalogFault {
   const template = buildTemplate(action, action === "power-off" ? "nodes" : "pods", fields);
   return { action, text, needsLeader, template };
@@ -112,7 +112,7 @@ function podFaults(group: TargetGroup): CatalogFault[] {
   });
   return [...singleAims(group), ...several].flatMap(({ text, needsLeader, pods }) => {
     const fault = (action: ExploreAction, verb: string, fields = {}) =>
-      createFault(action, `${verb} ${text}`, needsLeader, { ...pods, ...fields });
+      createFault(action, `${verb} ${text}`, { ...pods, ...fields }, { needsLeader });
     return [
       // A static pod can't be deleted.
       ...(component ? [] : [fault("pod-kill", "delete")]),
@@ -126,15 +126,17 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
   const target = { mode: "all", selector: group.selector };
   return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
     const partition = (what: string, fields: object) =>
-      createFault("partition", what, needsLeader, { ...pods, ...fields });
-    const alone = [createFault("isolate", `isolate ${text}`, needsLeader, pods)];
+      createFault("partition", what, { ...pods, ...fields }, { needsLeader });
+    const alone = [createFault("isolate", `isolate ${text}`, pods, { needsLeader })];
     if (group.size === 1) {
       return [
         ...alone,
-        createFault("delay", `delay the packets of ${text}`, needsLeader, {
-          ...pods,
-          delay: DELAY,
-        }),
+        createFault(
+          "delay",
+          `delay the packets of ${text}`,
+          { ...pods, delay: DELAY },
+          { needsLeader },
+        ),
       ];
     }
 
@@ -151,11 +153,12 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
           ]
         : []),
       partition(`drop the packets from ${text} to its peers`, { direction: "to", target }),
-      createFault("delay", `delay the packets from ${text} to its peers`, needsLeader, {
-        ...pods,
-        target,
-        delay: DELAY,
-      }),
+      createFault(
+        "delay",
+        `delay the packets from ${text} to its peers`,
+        { ...pods, target, delay: DELAY },
+        { needsLeader },
+      ),
     ];
   });
 }
@@ -179,12 +182,17 @@ function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault
   return SHAPES.filter(({ sizeMin }) => size >= sizeMin).flatMap(({ shape, text, position }) => {
     const fields = { mode: "all", selector, shape };
     const around = (position ? roles : []).map(({ name: role }) =>
-      createFault("partition", `partition ${name} with the ${role} ${position}`, true, {
-        ...fields,
-        around: role,
-      }),
+      createFault(
+        "partition",
+        `partition ${name} with the ${role} ${position}`,
+        { ...fields, around: role },
+        { needsLeader: true },
+      ),
     );
-    return [createFault("partition", `partition ${name} ${text}`, false, fields), ...around];
+    return [
+      createFault("partition", `partition ${name} ${text}`, fields, { needsLeader: false }),
+      ...around,
+    ];
   });
 }
 
@@ -197,33 +205,36 @@ const DISK_FAULTS = {
 function diskFaults(group: TargetGroup): CatalogFault[] {
   return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
     if (group.component?.hasDisk) {
-      return createFault("slow-disk", `slow down the disk of ${text}`, needsLeader, pods);
+      return createFault("slow-disk", `slow down the disk of ${text}`, pods, { needsLeader });
     }
 
     return group.volumes.flatMap((volumePath) =>
       Object.entries(DISK_FAULTS).map(([verb, fields]) =>
-        createFault("disk-faults", `${verb} ${volumePath} of ${text}`, needsLeader, {
-          ...pods,
-          volumePath,
-          ...fields,
-        }),
+        createFault(
+          "disk-faults",
+          `${verb} ${volumePath} of ${text}`,
+          { ...pods, volumePath, ...fields },
+          { needsLeader },
+        ),
       ),
     );
   });
 }
 
 function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
-  const powerOff = (text: string, needsLeader: boolean, fields: object) =>
-    createFault("power-off", `power off ${text}`, needsLeader, fields);
+  const powerOff = (text: string, fields: object, { needsLeader }: { needsLeader: boolean }) =>
+    createFault("power-off", `power off ${text}`, fields, { needsLeader });
   const names = nodes.join(", ");
-  if (nodes.length === 1) return [powerOff(names, false, { mode: "all", address: nodes })];
+  if (nodes.length === 1) {
+    return [powerOff(names, { mode: "all", address: nodes }, { needsLeader: false })];
+  }
   return [
     ...roles.map(({ name }) =>
-      powerOff(`the node of the ${name}`, true, { mode: "one", nodeOf: name }),
+      powerOff(`the node of the ${name}`, { mode: "one", nodeOf: name }, { needsLeader: true }),
     ),
-    powerOff(`one of ${names}`, false, { mode: "one", address: nodes }),
+    powerOff(`one of ${names}`, { mode: "one", address: nodes }, { needsLeader: false }),
     ...severalOf(nodes.length).map(({ text, choice }) =>
-      powerOff(`${text} of ${names}`, false, { ...choice, address: nodes }),
+      powerOff(`${text} of ${names}`, { ...choice, address: nodes }, { needsLeader: false }),
     ),
   ];
 }
@@ -231,11 +242,11 @@ function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
 function operations(group: TargetGroup): CatalogFault[] {
   const all = { mode: "all", selector: group.selector };
   const faults = [
-    createFault("rollout", `roll out ${group.name}`, false, all),
-    createFault("scale-down", `scale down ${group.name}`, false, all),
+    createFault("rollout", `roll out ${group.name}`, all, { needsLeader: false }),
+    createFault("scale-down", `scale down ${group.name}`, all, { needsLeader: false }),
     ...singleAims(group).flatMap(({ text, needsLeader, pods }) => [
-      createFault("evict", `evict ${text}`, needsLeader, pods),
-      createFault("drain", `drain the node of ${text}`, needsLeader, pods),
+      createFault("evict", `evict ${text}`, pods, { needsLeader }),
+      createFault("drain", `drain the node of ${text}`, pods, { needsLeader }),
     ]),
   ];
   return faults.filter(({ action }) => group.operations.some((each) => each === action));

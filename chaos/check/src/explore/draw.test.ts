@@ -130,7 +130,7 @@ test("the file has the schedule's timing, and its recovery limit begins when the
     text: string,
     waitSeconds: number,
     durationSeconds: number,
-    overlaps = false,
+    { overlaps = false } = {},
   ) => {
     const fault = catalog.find((each) => each.text === text);
     assert.ok(fault);
@@ -139,7 +139,7 @@ test("the file has the schedule's timing, and its recovery limit begins when the
 
   const schedule = [
     scheduled("isolate the primary", 0, 10),
-    scheduled("pause one pod of app=db", 4, 8, true),
+    scheduled("pause one pod of app=db", 4, 8, { overlaps: true }),
     scheduled("delete the primary", 3, 0),
   ];
   const { spec } = readExperiment(experimentFile(source, schedule, 4), "found.yaml");

@@ -71,8 +71,12 @@ export class Recorder {
    * @throws Error if a node can't report its connections
    */
   async start(nodes: readonly string[], signal: AbortSignal): Promise<void> {
-    const update = (pod: Stored<Pod>) => this.updatePod(pod, false);
-    this.view.pods.subscribe({ add: update, update, delete: (pod) => this.updatePod(pod, true) });
+    const update = (pod: Stored<Pod>) => this.updatePod(pod, { isGone: false });
+    this.view.pods.subscribe({
+      add: update,
+      update,
+      delete: (pod) => this.updatePod(pod, { isGone: true }),
+    });
     await this.view.start(signal);
 
     const factory = createInformerFactory({ ...this.deps, client: this.deps.api });
@@ -115,7 +119,7 @@ export class Recorder {
     return this.overflowedMs >= sinceMs;
   }
 
-  private updatePod(pod: Stored<Pod>, isGone: boolean): void {
+  private updatePod(pod: Stored<Pod>, { isGone }: { isGone: boolean }): void {
     const { clock } = this.deps;
     const atMs = clock.monotonic();
     const { metadata, spec, status } = pod;

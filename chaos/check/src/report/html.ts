@@ -42,7 +42,7 @@ function findingHtml(finding: Finding, i: number): string {
   ].join("");
 }
 
-function scenarioHtml(result: ScenarioResult, hasLogs: boolean): string {
+function scenarioHtml(result: ScenarioResult, { hasLogs }: { hasLogs: boolean }): string {
   const { scenario, verdict, causes, outcome, requests } = result;
   const [run] = outcome?.runs ?? [];
   const failures = requests > 0 && `failed requests: ${formatFailures(result)}`;
@@ -71,7 +71,7 @@ export function toHtml(report: Report): string {
     section("Findings", findings.map(findingHtml).join("\n")),
     section(
       "Scenarios",
-      results.map((each) => scenarioHtml(each, withLogs.includes(each))).join("\n"),
+      results.map((each) => scenarioHtml(each, { hasLogs: withLogs.includes(each) })).join("\n"),
     ),
     section("Notes", list(report.notes.map((note) => `${note}.`))),
     section("Conditions", renderHtmlFacts([...report.plan, ...report.conditions])),

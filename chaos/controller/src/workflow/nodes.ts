@@ -99,13 +99,15 @@ export function nodeStatus(
   { node: { spec, status }, created, branches }: NodeState,
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
 ): WorkflowNodeStatus {
-  const names = (ended: boolean) =>
+  const names = ({ ended }: { ended: boolean }) =>
     children
       .filter(({ step }) => step && (step.end !== undefined) === ended)
       .map(({ name }) => ({ name }));
   return {
     ...status,
-    ...(children.length > 0 ? { activeChildren: names(false), finishedChildren: names(true) } : {}),
+    ...(children.length > 0
+      ? { activeChildren: names({ ended: false }), finishedChildren: names({ ended: true }) }
+      : {}),
     ...(branches ? { conditionalBranchesStatus: branches } : {}),
     conditions: withEnd(conditionsOf(spec, end, created), end),
   };
@@ -154,7 +156,10 @@ function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeC
   ) {
     return conditions;
   }
-  return [...conditions.filter(({ type }) => type !== end), condition(end, true, REASONS[end])];
+  return [
+    ...conditions.filter(({ type }) => type !== end),
+    { type: end, status: "True", reason: REASONS[end] },
+  ];
 }
 
 /** The spec of a new node. Its deadline is never later than its parent's. */

@@ -74,7 +74,11 @@ export function passthrough(inodes: Inodes): FileSystem {
   libc.prctl(PR_SET_SECUREBITS, "unsigned long", SECBIT_NO_SETUID_FIXUP); // see `asCaller`
 
   type Named = { inode: number; name: ByteString };
-  const entry = ({ inode, name }: Named, attributes: fs.BigIntStats, isNew: boolean): Entry => ({
+  const entry = (
+    { inode, name }: Named,
+    attributes: fs.BigIntStats,
+    { isNew }: { isNew: boolean },
+  ): Entry => ({
     inode: inodes.reference(inode, name, attributes, isNew),
     attributes,
     cacheMs: CACHE_MS,
@@ -85,7 +89,7 @@ export function passthrough(inodes: Inodes): FileSystem {
   ) =>
     inodes.withPath(request.inode, (directory) => {
       asCaller(request.caller, () => create(directory, toCString(request.name)));
-      return entry(request, statAt(directory, request.name), true);
+      return entry(request, statAt(directory, request.name), { isNew: true });
     });
   const remove = ({ inode, name }: Named, flags: number) =>
     void inodes.withPath(inode, (directory) => libc.unlinkat(directory, toCString(name), flags));
@@ -101,7 +105,7 @@ export function passthrough(inodes: Inodes): FileSystem {
   return {
     lookup: (request) =>
       inodes.withPath(request.inode, (directory) =>
-        entry(request, statAt(directory, request.name), false),
+        entry(request, statAt(directory, request.name), { isNew: false }),
       ),
     forget: ({ inode, references }) => void inodes.forget(inode, references),
     getattr: ({ inode }) => ({ attributes: inodes.withFile(inode, stat), cacheMs: CACHE_MS }),
@@ -143,14 +147,14 @@ export function passthrough(inodes: Inodes): FileSystem {
         atPath(request.source, (source) =>
           libc.linkat(AT_FDCWD, source, directory, toCString(request.name), AT_SYMLINK_FOLLOW),
         );
-        return entry(request, statAt(directory, request.name), false);
+        return entry(request, statAt(directory, request.name), { isNew: false });
       }),
 
     create(request) {
       const handle = inodes.withPath(request.inode, (directory) =>
         asCaller(request.caller, () => createFile(directory, request)),
       );
-      const created = entry(request, stat(handle), true);
+      const created = entry(request, stat(handle), { isNew: true });
       return { ...created, handle: inodes.opened(created.inode, handle) };
     },
 

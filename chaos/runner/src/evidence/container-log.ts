@@ -59,7 +59,7 @@ export class ContainerLog {
     this.instance = { id, hasUnreadPrevious: restartCount > 0, abort: new AbortController() };
     const { signal } = this.instance.abort;
     this.reading = this.reading.then(async () => {
-      while (!signal.aborted && !(await this.read(true, signal)) && !this.isGone) {
+      while (!signal.aborted && !(await this.read(signal, { follow: true })) && !this.isGone) {
         await sleep(this.deps.clock, RETRY_MS, signal);
       }
     });
@@ -70,13 +70,13 @@ export class ContainerLog {
     this.instance?.abort.abort();
     await this.reading;
     if (this.isGone || signal.aborted) return;
-    if (!(await this.read(false, signal)) && signal.aborted) {
+    if (!(await this.read(signal, { follow: false })) && signal.aborted) {
       this.error ??= "its node didn't respond at the end of the run";
     }
   }
 
   /** Resolves to whether the log has ended. */
-  private async read(follow: boolean, signal: AbortSignal): Promise<boolean> {
+  private async read(signal: AbortSignal, { follow }: { follow: boolean }): Promise<boolean> {
     const { instance } = this;
     try {
       if (instance?.hasUnreadPrevious) {

@@ -42,14 +42,14 @@ export function latencies(runs: readonly (Window & { series: readonly Series[] }
   );
 
   return [...groupBy(loads, ({ series }) => seriesLabel(series))].map(([load, members]) => {
-    const summarize = (isBefore: boolean) =>
+    const summarize = ({ isBefore }: { isBefore: boolean }) =>
       summarizeRequests(
         members.flatMap(({ run, series }) =>
           countedSamples(series, run).filter(({ endMs }) => endMs < run.injectedMs === isBefore),
         ),
       );
-    const before = summarize(true);
-    const after = summarize(false);
+    const before = summarize({ isBefore: true });
+    const after = summarize({ isBefore: false });
     return { load, ...(before && { before }), ...(after && { after }) };
   });
 }

@@ -31,7 +31,7 @@ export const reasonsHtml = (reasons: readonly string[]): string =>
     ? `<ul class="reasons">${reasons.map((text) => `<li class="${sentenceClass(text)}">${e(text)}</li>`).join("")}</ul>`
     : "";
 
-const card = (label: string, value: string, note: string, isBad: boolean): string =>
+const card = (label: string, value: string, note: string, { isBad }: { isBad: boolean }): string =>
   `<div class="card${isBad ? " over" : ""}"><span class="sentence">${e(label)}</span><b>${e(value)}</b><small>${e(note)}</small></div>`;
 
 /**
@@ -50,7 +50,7 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
             "acknowledged writes",
             String(sum("ok")),
             `${sum("fail")} failed, ${sum("info")} unknown`,
-            false,
+            { isBad: false },
           ),
         ]
       : [];
@@ -76,7 +76,9 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
         .filter(Boolean)
         .join(", ");
       const isNone = name === "dataLoss" && workloads.every(({ lostWindow }) => !lostWindow);
-      return card(label, isNone ? "none" : median, note, !kept || (name === "dataLoss" && hasLost));
+      return card(label, isNone ? "none" : median, note, {
+        isBad: !kept || (name === "dataLoss" && hasLost),
+      });
     });
 
   return `<div class="cards">${[...writes, ...cards].join("")}</div>`;

@@ -62,7 +62,7 @@ function observations(run: Run): string {
   const { workloads, histories } = run;
   const parts = workloads.map(
     (workload) =>
-      `<p class="soft">${e(workloadLine(workload))}.</p>${workload.anomalies.map((each) => anomalyHtml(each, true)).join("")}`,
+      `<p class="soft">${e(workloadLine(workload))}.</p>${workload.anomalies.map((each) => anomalyHtml(each, { withDetails: true })).join("")}`,
   );
   return parts.join("") + historySection(histories) + errorsHtml(run);
 }

@@ -58,7 +58,7 @@ export class LiveReport {
     const tally = story.tally && `<p class="caption">${story.tally}. This is run ${number}.</p>`;
     const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}${caveatHtml(outcome)}</div>`;
     const operations = run.workloads.flatMap(({ anomalies }) =>
-      anomalies.map((anomaly) => anomalyHtml(anomaly, false)),
+      anomalies.map((anomaly) => anomalyHtml(anomaly, { withDetails: false })),
     );
     this.publish(
       `${finding}${cardsHtml(outcome, story)}${tally}${timeline(run)}${operations.join("")}`,

@@ -313,11 +313,11 @@ function clientLanes(
   workload: WorkloadProgress | undefined,
   relative: Relative,
 ): Lane[] {
-  const periods = (isSuccess: boolean) =>
+  const periods = ({ isSuccess }: { isSuccess: boolean }) =>
     samples
       .filter(({ error }) => (error === undefined) === isSuccess)
       .map(({ startMs, endMs }) => relative(startMs, endMs));
-  const successes = periods(true);
+  const successes = periods({ isSuccess: true });
   const { slowestMs, ...bars } = latencyBars(axis, successes);
   const latency =
     successes.length > 0
@@ -329,7 +329,7 @@ function clientLanes(
   const completions = successes.map(({ toMs }) => instant(toMs));
   return [
     ...countLane(axis, "ok", "good", completions),
-    ...countLane(axis, "failed", "doubt", periods(false)),
+    ...countLane(axis, "failed", "doubt", periods({ isSuccess: false })),
     ...latency,
   ];
 }

@@ -133,7 +133,7 @@ export const anomaliesText = (runs: readonly RunResult[]): string =>
 /**
  * Renders an anomaly. With `withDetails`, it adds a longer list of operations, which is collapsed.
  */
-export function anomalyHtml(anomaly: Anomaly, withDetails: boolean): string {
+export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: boolean }): string {
   const { summary, operations } = anomaly;
   const tableOf = (maxRows: number) => {
     const [head, ...rows] = rowsOf(anomaly, maxRows);

@@ -452,14 +452,14 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
 
 for (const [name, { spec = {}, expect, injectBug, reason }] of Object.entries(INJECTED_BUGS)) {
   test(name, async () => {
-    const runScenario = (isBroken: boolean) => {
+    const runScenario = ({ isBroken }: { isBroken: boolean }) => {
       const cluster = new SimulatedCluster();
       injectBug(cluster, isBroken);
       return run(cluster, spec, expect);
     };
-    const healthy = await runScenario(false);
+    const healthy = await runScenario({ isBroken: false });
     assert.deepEqual([healthy.verdict, healthy.reasons], ["passed", []]);
-    const broken = await runScenario(true);
+    const broken = await runScenario({ isBroken: true });
     assert.match(broken.reasons.join("\n"), reason);
     assert.equal(broken.verdict, "failed");
   });
@@ -474,7 +474,8 @@ test("every limit has an injected bug", () => {
 
 test("the verdict names the failed probe, and every report has its output", async () => {
   const cluster = new SimulatedCluster();
-  losesData(cluster, true);
+  const isBroken = true;
+  losesData(cluster, isBroken);
   const outcome = await run(cluster, { steadyState: [probe()] });
   const date = "2026-01-01T00:00:00Z";
   for (const report of [

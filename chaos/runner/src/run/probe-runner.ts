@@ -244,7 +244,7 @@ export class ProbeRunner {
    * that are close together are one event.
    */
   private addIntermittent(description: Omit<Series, "samples">): (sample: Sample) => void {
-    const record = this.add(description, false);
+    const record = this.add(description, { reportsChanges: false });
     const announce = (text: string, { endMs }: Sample) =>
       this.deps.onChange(`${seriesLabel(description)}: ${text}`, endMs);
     let outage: { failed: number; last: Sample } | undefined;
@@ -268,7 +268,7 @@ export class ProbeRunner {
 
   private add(
     description: Omit<Series, "samples">,
-    reportsChanges = true,
+    { reportsChanges = true } = {},
   ): (sample: Sample) => void {
     const { name } = description;
     const samples: Sample[] = [];

@@ -17,7 +17,7 @@ test("a restore says how to undo it, and replaces a cluster that can't be saved 
       yield { undoSnapshot: "undo-1", message: "" };
     },
   );
-  const restore = async (discard: boolean) => {
+  const restore = async ({ discard }: { discard: boolean }) => {
     const printed: string[] = [];
     const undo = new UndoSnapshot({ discard, program: "flotilla --name a" }, (text) =>
       printed.push(text),
@@ -28,13 +28,13 @@ test("a restore says how to undo it, and replaces a cluster that can't be saved 
   };
 
   assert.match(
-    await restore(false),
+    await restore({ discard: false }),
     /Bring it back with: flotilla --name a snapshot restore undo-1\n$/,
   );
 
   canSave = false;
-  await assert.rejects(restore(false), /etcd has no leader.*--discard/);
-  assert.equal(await restore(true), "");
+  await assert.rejects(restore({ discard: false }), /etcd has no leader.*--discard/);
+  assert.equal(await restore({ discard: true }), "");
 });
 
 test("all restores of one command save one undo snapshot", async (t) => {

@@ -5,7 +5,7 @@ import { NOTHING_HIT } from "@flotilla/chaos-experiment";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { Replacements } from "./replacements.ts";
 
-const pod = (uid: string, node: string, ready = true, kind = "ReplicaSet"): Stored<Pod> =>
+const pod = (uid: string, node: string, { ready = true, kind = "ReplicaSet" } = {}): Stored<Pod> =>
   asStored({
     metadata: {
       uid,
@@ -22,7 +22,7 @@ test("deleted pods are replaced when as many others are ready", () => {
   const b = pod("b", "worker2");
   replacements.expect([a, b], { ...NOTHING_HIT, pods: ["a"] });
   assert.equal(replacements.areReady([a, b]), false);
-  assert.equal(replacements.areReady([b, pod("c", "worker1", false)]), false);
+  assert.equal(replacements.areReady([b, pod("c", "worker1", { ready: false })]), false);
   assert.equal(replacements.areReady([b, pod("c", "worker1")]), true);
 });
 
@@ -30,7 +30,7 @@ test("the pods that aren't ready are named, with the reason", () => {
   const replacements = new Replacements();
   const lost = pod("a", "worker1");
   replacements.expect([lost], { ...NOTHING_HIT, pods: ["a"] });
-  const starting = pod("c", "worker2", false);
+  const starting = pod("c", "worker2", { ready: false });
   starting.status!.containerStatuses = [
     { state: { waiting: { reason: "ImagePullBackOff" } } },
   ] as never;
@@ -50,7 +50,7 @@ test("pods on a failed node count again once it recovers", () => {
 
 test("DaemonSet pods are not expected to be replaced", () => {
   const replacements = new Replacements();
-  replacements.expect([pod("a", "worker1", true, "DaemonSet")], {
+  replacements.expect([pod("a", "worker1", { kind: "DaemonSet" })], {
     ...NOTHING_HIT,
     nodes: ["worker1"],
   });

@@ -120,7 +120,10 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
   for (const { f, value } of history) if (f === "dequeue") undelivered.delete(value);
 
   const unread = new Map<WorkloadClient, string>();
-  const receive = async (client: WorkloadClient, waitsForMessage: boolean): Promise<boolean> => {
+  const receive = async (
+    client: WorkloadClient,
+    { waitsForMessage }: { waitsForMessage: boolean },
+  ): Promise<boolean> => {
     let message: ClientOperation["value"] = null;
     await repeatUntil(options, async () => {
       try {
@@ -149,7 +152,7 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
   ) {
     const client = active.shift();
     if (!client) break;
-    if (!(await receive(client, false))) {
+    if (!(await receive(client, { waitsForMessage: false }))) {
       finished.push(client);
       continue;
     }
@@ -158,7 +161,7 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
     // are left for them.
     active.push(client);
     for (const behind of finished.splice(0)) {
-      if (await receive(behind, undelivered.size > 0)) active.push(behind);
+      if (await receive(behind, { waitsForMessage: undelivered.size > 0 })) active.push(behind);
     }
   }
   return [...unread.values(), ...active.map(({ name }) => `${name} never found the queue empty`)];
