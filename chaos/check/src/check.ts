@@ -265,8 +265,7 @@ class Check {
       recover: (copy) => this.copies.refresh(copy, timeoutMs),
       verify: async (copy) => {
         for (const request of behavior.requests) {
-          const result = await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
-          if (typeof result === "string") throw new Error(result);
+          await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
         }
         this.requireIndependence(copy);
       },

@@ -265,15 +265,16 @@ async function openLanes(
 ): Promise<Lanes | undefined> {
   if (maxLanes === 1 || catalog.every(touchesNodes)) return undefined;
 
-  const lanes = await Lanes.open(experiment, maxLanes, deps).catch(errorMessage);
-  if (typeof lanes === "string") {
-    deps.print(`Running one schedule at a time, because ${lanes}\n`);
+  try {
+    const lanes = await Lanes.open(experiment, maxLanes, deps);
+    deps.print(
+      `Deploying ${lanes.count} copies of the application with empty volumes, to run schedules in parallel\n`,
+    );
+    return lanes;
+  } catch (error) {
+    deps.print(`Running one schedule at a time, because ${errorMessage(error)}\n`);
     return undefined;
   }
-  deps.print(
-    `Deploying ${lanes.count} copies of the application with empty volumes, to run schedules in parallel\n`,
-  );
-  return lanes;
 }
 
 /** Prints what holds for all runs, and so leaves out what one of them has measured. */

@@ -49,15 +49,18 @@ export class Lanes implements SearchLanes {
   private readonly pool: CopyPool;
   private readonly closed = new AbortController();
 
-  /** Resolves to the reason if the application can't be copied. */
+  /**
+   * Reads the application from the cluster, and opens up to `maxCount` lanes for its copies.
+   * @throws Error if the application can't be copied
+   */
   static async open(
     { spec }: ExperimentWithoutFaults,
     maxCount: number,
     deps: LanesDeps,
-  ): Promise<Lanes | string> {
+  ): Promise<Lanes> {
     const { api, requests, readFile } = deps;
     const fixed = findRelocationProblem(spec, readFile);
-    if (fixed) return fixed;
+    if (fixed) throw new Error(fixed);
 
     const kinds = await requests.discoverKinds();
     const namespaces = listUsedNamespaces(spec);
@@ -65,12 +68,12 @@ export class Lanes implements SearchLanes {
       await Promise.all(namespaces.map((name) => readNamespace(api, kinds, name)))
     ).flat();
     const problem = findCopyProblem(objects) ?? findFixedAddress(spec, objects);
-    if (problem) return problem;
+    if (problem) throw new Error(problem);
 
     const lists = await Promise.all(namespaces.map((namespace) => api.list(Pods, { namespace })));
     const podCount = lists.flatMap(({ items }) => items).length;
     const count = limitLanes(maxCount, podCount);
-    if (count < 2) return `the application has ${podCount} pods`;
+    if (count < 2) throw new Error(`the application has ${podCount} pods`);
 
     const lanes = new Lanes(objects, count, deps);
     await lanes.view.start(lanes.closed.signal);

@@ -1,6 +1,6 @@
 // Learns how an application behaves, by sending it requests and watching its connections.
 import type { KubeObject } from "@flotilla/api";
-import { type Clock, errorMessage, isNonEmpty, sleep, waitFor, withTimeout } from "@flotilla/base";
+import { type Clock, errorMessage, isNonEmpty, retry, sleep, withTimeout } from "@flotilla/base";
 import { isSameWorkload } from "@flotilla/chaos-experiment";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import { httpCaller, prepareCall } from "@flotilla/chaos-runner";
@@ -41,8 +41,23 @@ export interface LearnDeps {
   signal: AbortSignal;
 }
 
-/** Resolves to the status code, or to why there is none. */
-function send(request: Request, placement: Placement, deps: LearnDeps): Promise<number | string> {
+/** A request got no response, or not the expected one. */
+class RequestError extends Error {
+  override name = "RequestError";
+  /** Whether the request may work once the application or its proxy has started. */
+  readonly isRetriable: boolean;
+
+  constructor(request: Request, reason: string, options: ErrorOptions & { isRetriable: boolean }) {
+    super(`${describeRequest(request)}: ${reason}`, options);
+    this.isRetriable = options.isRetriable;
+  }
+}
+
+/**
+ * Sends a request once, and resolves to its status code.
+ * @throws RequestError if there is no response
+ */
+function send(request: Request, placement: Placement, deps: LearnDeps): Promise<number> {
   const { clock, requestTimeoutMs } = deps;
   return withTimeout(clock, requestTimeoutMs, async (timeout) => {
     try {
@@ -50,52 +65,54 @@ function send(request: Request, placement: Placement, deps: LearnDeps): Promise<
       const signal = AbortSignal.any([timeout, deps.signal]);
       return (await httpCaller(call, deps.requests)(signal)).status;
     } catch (error) {
-      return timeout.aborted ? `no response within ${requestTimeoutMs} ms` : errorMessage(error);
+      deps.signal.throwIfAborted();
+      const reason = timeout.aborted
+        ? `no response within ${requestTimeoutMs} ms`
+        : errorMessage(error);
+      throw new RequestError(request, reason, { isRetriable: true, cause: error });
     }
   });
 }
 
-/** Resolves to the request with its status code, or to why it doesn't work. */
-export async function tryRequest(
+/**
+ * Repeats a request until it works, and resolves to the request with its status code.
+ * @throws RequestError if it doesn't work in time
+ */
+export function tryRequest(
   request: Request,
   placement: Placement,
   deps: LearnDeps,
   timeoutMs = RESPONSE_TIMEOUT_MS,
-): Promise<Request | string> {
+): Promise<Request> {
   const { clock, signal } = deps;
   const isProxied = request.route.kind !== "Service";
+  const isRetriable = (error: unknown) => error instanceof RequestError && error.isRetriable;
 
-  let problem = "";
-  const polling = { timeoutMs, intervalMs: RETRY_INTERVAL_MS, signal };
-  const result = await waitFor(clock, polling, async () => {
+  return retry(clock, { timeoutMs, intervalMs: RETRY_INTERVAL_MS, isRetriable }, async () => {
+    signal.throwIfAborted();
     const status = await send(request, placement, deps);
     // A proxy's redirect, as to HTTPS, never reaches the application.
-    const isSuccess = typeof status === "number" && status < (isProxied ? 300 : 400);
-    if (request.status ? status === request.status : isSuccess) {
-      return { ...request, status: Number(status) };
-    }
+    const isSuccess = status < (isProxied ? 300 : 400);
+    if (request.status ? status === request.status : isSuccess) return { ...request, status };
 
-    const mayChange =
-      typeof status === "string" || status >= 500 || (isProxied && status === NOT_FOUND);
-    problem = `${describeRequest(request)}: ${typeof status === "number" ? `HTTP ${status}` : status}`;
-    return mayChange ? undefined : problem;
+    throw new RequestError(request, `HTTP ${status}`, {
+      isRetriable: status >= 500 || (isProxied && status === NOT_FOUND),
+    });
   });
-  signal.throwIfAborted();
-  return result ?? problem;
 }
 
 /** Returns the first request of an entry point that works, and why those before it didn't. */
 async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps: LearnDeps) {
   const problems: string[] = [];
   for (const candidate of entryPoint) {
-    const result = await tryRequest(
-      candidate,
-      placement,
-      deps,
-      problems.length > 0 ? 0 : undefined,
-    );
-    if (typeof result !== "string") return { request: result, problems };
-    problems.push(result);
+    // Only the first candidate waits for the application to start.
+    const timeoutMs = problems.length > 0 ? 0 : RESPONSE_TIMEOUT_MS;
+    try {
+      return { request: await tryRequest(candidate, placement, deps, timeoutMs), problems };
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      problems.push(error.message);
+    }
   }
   return { request: undefined, problems };
 }
@@ -104,7 +121,7 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
 async function warmUp(requests: readonly Request[], { placement }: Copy, deps: LearnDeps) {
   const sent: Promise<unknown>[] = [];
   for (let i = 0; i < WARM_UP_REQUESTS; i++) {
-    sent.push(...requests.map((request) => send(request, placement, deps)));
+    sent.push(Promise.allSettled(requests.map((request) => send(request, placement, deps))));
     await sleep(deps.clock, WARM_UP_INTERVAL_MS, deps.signal);
   }
   await Promise.all(sent);
@@ -199,11 +216,12 @@ async function resolveRequests(
   const requests: Request[] = [];
   for (const config of given) {
     const request = resolveRequest(config, entryPoints, objects, copy.workloads);
-    const result = await tryRequest({ ...request, status: config.status }, copy.placement, deps);
-    if (typeof result === "string") {
-      throw new Error(`this request fails without any fault: ${result}`);
+    try {
+      requests.push(await tryRequest({ ...request, status: config.status }, copy.placement, deps));
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      throw new Error(`this request fails without any fault: ${error.message}`, { cause: error });
     }
-    requests.push(result);
   }
   await warmUp(requests, copy, deps);
   return requests;

@@ -12,18 +12,20 @@ export interface TaskResult {
 const compileExpression = (expression: string): Program =>
   compile(expression, { variables: { exitCode: INT, stdout: STRING } });
 
-/** Returns why an expression is invalid, or undefined if it is valid. */
-export function expressionError(expression: string | undefined): string | undefined {
-  if (!expression) return undefined;
+export class InvalidExpressionError extends Error {
+  override name = "InvalidExpressionError";
+}
+
+/** @throws InvalidExpressionError unless a branch's expression compiles and yields a boolean */
+export function validateExpression(expression: string): void {
   try {
     const { type } = compileExpression(expression);
-    return type.kind === "simple" && type.name === "bool"
-      ? undefined
-      : "must be a boolean expression, such as exitCode == 0";
+    if (type.kind === "simple" && type.name === "bool") return;
   } catch (error) {
-    if (error instanceof CompileError) return error.message;
-    throw error;
+    if (!(error instanceof CompileError)) throw error;
+    throw new InvalidExpressionError(error.message, { cause: error });
   }
+  throw new InvalidExpressionError("must be a boolean expression, such as exitCode == 0");
 }
 
 /**

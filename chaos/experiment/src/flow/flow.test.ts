@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FieldErrors } from "@flotilla/api";
-import { expressionError, holds } from "./branches.ts";
+import { holds, validateExpression } from "./branches.ts";
 import { planSchedule } from "./plan-schedule.ts";
 import {
   advance,
@@ -30,9 +30,9 @@ test("a branch follows a task if its expression holds, or if it has none", () =>
     ].map(follows),
     [true, true, false, true, false],
   );
-  assert.match(expressionError("exitCode = 0")!, /Syntax error|unexpected|mismatched/i);
-  assert.match(expressionError("exitCode + 1")!, /must be a boolean expression/);
-  assert.equal(expressionError("exitCode != 0"), undefined);
+  assert.throws(() => validateExpression("exitCode = 0"), /Syntax error|unexpected|mismatched/i);
+  assert.throws(() => validateExpression("exitCode + 1"), /must be a boolean expression/);
+  assert.doesNotThrow(() => validateExpression("exitCode != 0"));
 });
 
 const schedule = (spec: Partial<ScheduleSpec>): ScheduleSpec => ({

@@ -3,7 +3,7 @@ import { CronError } from "@flotilla/api/kinds/batch/cron-job/schedule.ts";
 import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import { FAULT_KINDS, faultKind } from "../kinds/index.ts";
 import { checkRules } from "../kinds/rules.ts";
-import { expressionError } from "./branches.ts";
+import { InvalidExpressionError, validateExpression } from "./branches.ts";
 import { SCHEDULE, TEMPLATE } from "./schema.ts";
 import type { ScheduleSpec, Template, Workflow } from "./types.ts";
 
@@ -32,8 +32,12 @@ export function validateWorkflow(
       if (!names.includes(target)) {
         errors.notFound(`${at}.conditionalBranches[${n}].target`, target);
       }
-      const error = expressionError(expression);
-      if (error) errors.invalid(`${at}.conditionalBranches[${n}].expression`, expression, error);
+      try {
+        if (expression) validateExpression(expression);
+      } catch (error) {
+        if (!(error instanceof InvalidExpressionError)) throw error;
+        errors.invalid(`${at}.conditionalBranches[${n}].expression`, expression, error.message);
+      }
     });
     validateTemplate(template, at, errors, rules);
   });

@@ -8,7 +8,7 @@ import {
   parseLabelSelector,
   type Stored,
 } from "@flotilla/api";
-import { type Clock, errorMessage } from "@flotilla/base";
+import { type Clock, errorMessage, zip } from "@flotilla/base";
 import type { Role } from "@flotilla/chaos-experiment";
 import { durationToMs, listPrivileges, locatePod, SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
@@ -92,12 +92,15 @@ async function byCommand(
 ): Promise<Finding> {
   const timeoutMs = Math.ceil(durationToMs(role.timeout));
 
-  const failureOf = async (pod: Stored<Pod>): Promise<string | undefined> => {
-    if (!pod.spec?.nodeName) return "not scheduled";
+  /** @throws Error unless the role's command succeeds in the pod */
+  const runCommand = async (pod: Stored<Pod>): Promise<void> => {
+    if (!pod.spec?.nodeName) throw new Error("not scheduled");
 
     const privileges = privilegedRoles?.includes(role.name) ? [] : listPrivileges(pod.spec);
     if (privileges.length > 0) {
-      return `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`;
+      throw new Error(
+        `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`,
+      );
     }
 
     const container =
@@ -105,21 +108,27 @@ async function byCommand(
       pod.metadata.annotations?.[DEFAULT_CONTAINER] ??
       pod.spec.containers[0]?.name ??
       "";
-    return execInPod({ pod: locatePod(pod), container, command, timeoutMs }).then(
-      ({ exitCode, output }) =>
-        exitCode === 0 ? undefined : withLastLine(`exit code ${exitCode}`, output),
-      errorMessage,
-    );
+    const { exitCode, output } = await execInPod({
+      pod: locatePod(pod),
+      container,
+      command,
+      timeoutMs,
+    });
+    if (exitCode !== 0) throw new Error(withLastLine(`exit code ${exitCode}`, output));
   };
 
-  const results = await Promise.all(
-    candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })),
-  );
-  const failures = results
-    .filter(({ failure }) => failure !== undefined)
-    .map(({ pod, failure }) => `${pod.metadata.name}: ${failure}`);
+  const holders: Stored<Pod>[] = [];
+  const failures: string[] = [];
+  const results = await Promise.allSettled(candidates.map(runCommand));
+  for (const [pod, result] of zip(candidates, results)) {
+    if (result.status === "fulfilled") {
+      holders.push(pod);
+    } else {
+      failures.push(`${pod.metadata.name}: ${errorMessage(result.reason)}`);
+    }
+  }
   return {
-    holders: results.filter(({ failure }) => failure === undefined).map(({ pod }) => pod),
+    holders,
     why: [
       ...failures.slice(0, MAX_FAILURES),
       ...(failures.length > MAX_FAILURES ? ["and more"] : []),
