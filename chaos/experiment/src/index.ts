@@ -21,8 +21,8 @@ export { WORKLOAD } from "./file/workload-schema.ts";
 export {
   BUILT_IN_CLIENTS,
   type CheckSpec,
+  type ClientWorkloadSpec,
   type EnvVar,
-  type WorkloadSpec,
 } from "./file/workload-types.ts";
 export { workflow, writeExperiment } from "./file/write.ts";
 export { holds, type TaskResult } from "./flow/branches.ts";

@@ -10,7 +10,7 @@ export {
 } from "./app.ts";
 export { requireConsent } from "./consent.ts";
 export { countedSamples, isFailure, type Sample } from "./measure/samples.ts";
-export { EXIT_CODES, type Finding, type Proof, type Verdict } from "./measure/verdict.ts";
+export { EXIT_CODES, type Impact, type Problem, type Verdict } from "./measure/verdict.ts";
 export { findServedKind, formatApiVersion } from "./operations/kinds.ts";
 export { findRolloutProblem } from "./operations/rollout.ts";
 export { describeBlockedEgress } from "./report/blocked-egress.ts";

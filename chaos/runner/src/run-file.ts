@@ -7,7 +7,7 @@ import type { SourceFile } from "./report/conditions.ts";
 import { LiveReport } from "./report/live.ts";
 import type { lastView } from "./run/last-view.ts";
 import { type Outcome, type RunAllDeps, runAll } from "./run/run-all.ts";
-import type { WorkloadHost } from "./workloads/client-pods.ts";
+import type { ClientWorkloadHost } from "./workloads/client-pods.ts";
 import { spawnOnNode } from "./workloads/node-exec.ts";
 
 export interface ExperimentFile {
@@ -37,7 +37,7 @@ export async function runFile(
   const live = new LiveReport(clock, experiment, deps.showInDashboard);
   const sources = new Map([[basename(path), text]]);
 
-  const workloadHost: WorkloadHost = {
+  const workloadHost: ClientWorkloadHost = {
     install,
     readFile(file) {
       const content = readUserBytes(resolve(dirname(path), file));

@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import type { Finding, Sample } from "@flotilla/chaos-runner";
+import type { Problem, Sample } from "@flotilla/chaos-runner";
 import type { Behavior, Workload } from "../model/application.ts";
 import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
@@ -19,7 +19,7 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
   /** The node that has lost power. */
   lostNode: string | undefined;
   /** The operations that didn't complete. */
-  blocked: readonly Finding[];
+  blocked: readonly Problem[];
   /** Whether all requests and workloads worked again in the end. */
   hasRecovered: boolean;
   /** After this time, a request counts as failed. */

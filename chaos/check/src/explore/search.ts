@@ -430,7 +430,7 @@ class Search {
 const isOutage = ({ failure }: Found): boolean => failure.kind === "unavailable";
 
 const hasInjected = ({ outcome }: FileOutcome): boolean =>
-  outcome.runs.some(({ proofs }) => proofs.length > 0);
+  outcome.runs.some(({ impacts }) => impacts.length > 0);
 
 const sameFailure = (trial: Trial, { failure }: Found): Failure | undefined =>
   trial.verdict === "failed" ? trial.failures.find(({ kind }) => kind === failure.kind) : undefined;

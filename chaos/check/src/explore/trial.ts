@@ -30,12 +30,12 @@ export function classifyTrial({ verdict, reasons, runs: [run] }: Outcome): Trial
   };
 }
 
-function correctnessFailuresOf({ workloads, findings, lostWrites, histories }: Run): Failure[] {
+function correctnessFailuresOf({ workloads, problems, lostWrites, histories }: Run): Failure[] {
   return [
     ...workloads.flatMap(({ name, anomalies }) =>
       anomalies.map(({ kind, summary }) => ({ kind: `${name} ${kind}`, reason: summary })),
     ),
-    ...findings
+    ...problems
       .filter(({ check }) => check)
       .map(({ check, reason }) => ({ kind: `check ${check}`, reason })),
     ...lostWrites.map((lost) => ({

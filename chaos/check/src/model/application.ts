@@ -10,6 +10,7 @@ import type {
 } from "@flotilla/api";
 import type { HttpTarget, WorkloadRef } from "@flotilla/chaos-experiment";
 
+/** A Deployment, StatefulSet or DaemonSet of the application. */
 export interface Workload extends WorkloadRef {
   /** The workload's name, with its namespace and kind if another workload has the same name. */
   id: string;

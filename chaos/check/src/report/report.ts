@@ -105,7 +105,7 @@ export function listDetails({ cause, proof, result, scenarios, wasHidden }: Find
 
   if (proof?.isProved && proof.after) {
     const change = `${formatFailures(result)} requests failed without the patches, and ${formatFailures(proof.after)} with them`;
-    const isBlocked = result.outcome?.runs[0]?.findings.some(({ blocked }) => blocked);
+    const isBlocked = result.outcome?.runs[0]?.problems.some(({ blocked }) => blocked);
     facts.push(["Proved", `${change}.${isBlocked ? " The operation now completes." : ""}`]);
   } else if (proof) {
     facts.push(["Not proved", `${proof.problem}.`]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@flotilla/base";
-import type { Outcome, Proof } from "@flotilla/chaos-runner";
+import type { Impact, Outcome } from "@flotilla/chaos-runner";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Copy } from "../copies/copies.ts";
 import { CopyPool } from "../copies/pool.ts";
@@ -150,7 +150,7 @@ test("accepted findings and tolerated failures are marked", () => {
 });
 
 test("a run that didn't recover is no pass, unless an accepted finding explains that", () => {
-  const run = { findings: [], proofs: [{ tookEffect: true } as Proof], hasRecovered: false };
+  const run = { problems: [], impacts: [{ tookEffect: true } as Impact], hasRecovered: false };
   assert.match(findDoubt(scenario("a"), run, []) ?? "", /didn't recover/);
   assert.equal(findDoubt(scenario("a"), run, [cause("no-reconnection")]), undefined);
   assert.equal(findDoubt(scenario("a"), { ...run, hasRecovered: true }, []), undefined);

@@ -39,6 +39,7 @@ export interface Finding {
   proof?: Proof;
 }
 
+/** The result of repeating a finding's scenarios with its patches. */
 export interface Proof {
   isProved: boolean;
   /** The same scenario with the patches. Undefined if the patched application didn't start. */

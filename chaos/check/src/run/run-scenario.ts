@@ -94,7 +94,7 @@ function collectEvidence(
     faultEndMs: faultsEndedMs,
     endMs,
     lostNode,
-    blocked: run.findings.filter(({ blocked }) => blocked),
+    blocked: run.problems.filter(({ blocked }) => blocked),
     hasRecovered: run.hasRecovered,
     requestTimeoutMs: durationToMs(config.limits.timeout),
   };
@@ -115,7 +115,7 @@ function redact(behavior: Behavior): Behavior {
 /** Returns why a run without a finding is no pass. */
 export function findDoubt(
   { type }: Scenario,
-  { findings, proofs, hasRecovered }: Pick<Run, "findings" | "proofs" | "hasRecovered">,
+  { problems, impacts, hasRecovered }: Pick<Run, "problems" | "impacts" | "hasRecovered">,
   causes: ScenarioResult["causes"],
 ): string | undefined {
   // For example, a pod that no request reaches was never replaced.
@@ -123,10 +123,10 @@ export function findDoubt(
     return "the application didn't recover, and nothing explains why";
   }
 
-  const unproven = findings.find(({ kind }) => kind === "unproven");
+  const unproven = problems.find(({ kind }) => kind === "unproven");
   if (unproven) return unproven.reason;
-  if (proofs.some(({ tookEffect }) => tookEffect) || type === "dns-outage") return undefined;
-  return `the fault had no effect: ${proofs[0]?.effect ?? "it found no target"}`;
+  if (impacts.some(({ tookEffect }) => tookEffect) || type === "dns-outage") return undefined;
+  return `the fault had no effect: ${impacts[0]?.effect ?? "it found no target"}`;
 }
 
 /** Runs a scenario on a copy that is ready, and explains what has failed. */
@@ -178,7 +178,7 @@ export async function runScenario(
   const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run, causes);
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
 
-  const isIdle = !run.proofs.some(({ tookEffect }) => tookEffect);
+  const isIdle = !run.impacts.some(({ tookEffect }) => tookEffect);
   const remark = isIdle ? "no pod looked up a name meanwhile" : undefined;
   return { ...result, causes, verdict: "passed", remark };
 }

@@ -4,7 +4,7 @@ import { errorMessage } from "@flotilla/base";
 import type { ModelName } from "@flotilla/checkers";
 import { requireOne } from "./require-one.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
-import { BUILT_IN_CLIENTS, type BuiltInClient, type WorkloadSpec } from "./workload-types.ts";
+import { BUILT_IN_CLIENTS, type BuiltInClient, type ClientWorkloadSpec } from "./workload-types.ts";
 
 /** The models of the built-in clients that don't support all of them. */
 const MODELS: Partial<Record<BuiltInClient, readonly ModelName[]>> = {
@@ -48,7 +48,7 @@ export function validateWorkloads(
   }
 }
 
-function validateWorkload(workload: WorkloadSpec, path: string, errors: FieldErrors): void {
+function validateWorkload(workload: ClientWorkloadSpec, path: string, errors: FieldErrors): void {
   const { model, env, files = [] } = workload;
   requireOne(workload, ["command", ...BUILT_IN_CLIENTS], path, errors);
   if (workload.cas && model !== "register") {
@@ -70,7 +70,7 @@ function validateWorkload(workload: WorkloadSpec, path: string, errors: FieldErr
 }
 
 function validateReplicas(
-  { replicas, command, http, model }: WorkloadSpec,
+  { replicas, command, http, model }: ClientWorkloadSpec,
   path: string,
   errors: FieldErrors,
 ): void {
@@ -94,7 +94,7 @@ function validateReplicas(
 }
 
 function validateBuiltIn(
-  workload: WorkloadSpec,
+  workload: ClientWorkloadSpec,
   client: BuiltInClient,
   path: string,
   errors: FieldErrors,

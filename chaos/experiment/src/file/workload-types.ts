@@ -9,9 +9,9 @@ export type BuiltInClient = (typeof BUILT_IN_CLIENTS)[number];
  * Clients in the cluster whose history is checked. It has either a `command` or one built-in
  * client. See docs/guides/workloads.md.
  */
-export type WorkloadSpec = z.output<typeof WORKLOAD>;
+export type ClientWorkloadSpec = z.output<typeof WORKLOAD>;
 
-export type EnvVar = WorkloadSpec["env"][number];
+export type EnvVar = ClientWorkloadSpec["env"][number];
 
 /** A check that runs once, after recovery. It has either a `command` or a `job`. */
 export type CheckSpec = z.output<typeof CHECK>;

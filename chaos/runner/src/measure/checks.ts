@@ -10,7 +10,7 @@ import {
   seriesLabel,
   type Window,
 } from "./samples.ts";
-import { type Finding, format } from "./verdict.ts";
+import { format, type Problem } from "./verdict.ts";
 
 /**
  * Everything must work for this long after the faults. A cluster may take some time to detect a
@@ -29,7 +29,7 @@ const isContinuous = (phases: readonly Phase[] | undefined): boolean =>
 const title = (series: Series): string =>
   `${["probe", "workload"].includes(series.kind) ? series.kind : "load"} ${seriesLabel(series)}`;
 
-function failure(series: Series, what: string, { error, output }: Sample): Finding {
+function failure(series: Series, what: string, { error, output }: Sample): Problem {
   return {
     kind: "unavailable",
     reason: `${title(series)} ${what}: ${error}`,
@@ -38,22 +38,22 @@ function failure(series: Series, what: string, { error, output }: Sample): Findi
 }
 
 /** Reports the probes and loads whose latest attempt has failed. */
-export function failingNow(all: readonly Series[]): Finding[] {
-  const findings: Finding[] = [];
+export function failingNow(all: readonly Series[]): Problem[] {
+  const problems: Problem[] = [];
   for (const series of all) {
     const last = series.samples.at(-1);
-    if (last && isFailure(last)) findings.push(failure(series, "fails", last));
+    if (last && isFailure(last)) problems.push(failure(series, "fails", last));
   }
-  return findings;
+  return problems;
 }
 
 /**
- * Decides whether the steady state is reached. Returns no findings if it is, and undefined if it is
+ * Decides whether the steady state is reached. Returns no problems if it is, and undefined if it is
  * too early to tell.
  * One successful HTTP request isn't enough, because the next may reach a pod that is still
  * starting.
  */
-export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
+export function beforeFaults(all: readonly Series[]): Problem[] | undefined {
   const counted = all.filter((series) => countsIn(series, "before"));
   const needed = ({ kind, samples }: Series) => {
     if (kind !== "http") return samples.slice(-1);
@@ -62,7 +62,7 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
     return first < 0 ? [] : samples.slice(first);
   };
 
-  const failing: Finding[] = [];
+  const failing: Problem[] = [];
   for (const series of counted) {
     const failed = needed(series).findLast(isFailure);
     if (failed) failing.push(failure(series, "fails", failed));
@@ -74,7 +74,7 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
 }
 
 /**
- * Decides whether the steady state is back. Returns no findings if it is, and undefined if it is
+ * Decides whether the steady state is back. Returns no problems if it is, and undefined if it is
  * too early to tell.
  *
  * A success proves nothing unless its attempt began after the faults had ended: a slow checker may
@@ -95,9 +95,9 @@ export function afterFaults(
   deadlineMs: number,
   nowMs: number,
   pendingMs: number,
-): Finding[] | undefined {
+): Problem[] | undefined {
   const counted = all.filter((series) => countsIn(series, "after"));
-  const late: Finding[] = [];
+  const late: Problem[] = [];
   for (const series of counted) {
     const last = series.samples.findLast(isFailure);
     if (!last || last.startMs < endedMs || nowMs <= deadlineMs) continue;
@@ -119,19 +119,19 @@ export function afterFaults(
 }
 
 /** Reports the continuous probes that have failed since the steady state was reached. */
-export function brokenContinuous(all: readonly Series[], window: Window): Finding[] {
-  const findings: Finding[] = [];
+export function brokenContinuous(all: readonly Series[], window: Window): Problem[] {
+  const problems: Problem[] = [];
   for (const series of all) {
     if (!isContinuous(series.phases)) continue;
     const since = countedSamples(series, window);
     const failures = since.filter(isFailure);
     if (isNonEmpty(failures)) {
-      findings.push(
+      problems.push(
         failure(series, `failed ${failures.length} of ${since.length} times`, failures[0]),
       );
     }
   }
-  return findings;
+  return problems;
 }
 
 /** Reports the probes and loads that work again, but later than the limit for `recovery` allows. */
@@ -139,16 +139,16 @@ export function recoveredLate(
   all: readonly Series[],
   injectedMs: number,
   limitMs: number,
-): Finding[] {
-  const findings: Finding[] = [];
+): Problem[] {
+  const problems: Problem[] = [];
   for (const series of all) {
     if (series.kind === "workload" || !countsIn(series, "after")) continue;
     const tookMs = recovery(series.samples, injectedMs);
     const last = series.samples.findLast(isFailure);
     if (!last || tookMs === undefined || tookMs <= limitMs) continue;
-    findings.push(failure(series, `needed ${format("recovery", tookMs)} to recover from`, last));
+    problems.push(failure(series, `needed ${format("recovery", tookMs)} to recover from`, last));
   }
-  return findings;
+  return problems;
 }
 
 /**
@@ -158,9 +158,9 @@ export function unobservedDuring(
   all: readonly Series[],
   injectedMs: number,
   endedMs: number,
-): Finding[] {
+): Problem[] {
   return all
-    .map((series): Finding | undefined => {
+    .map((series): Problem | undefined => {
       const isProbe = series.kind === "probe";
       if (isProbe && !isContinuous(series.phases)) return undefined;
       // An in-flight request is affected by a fault, but a probe may have read its data already.
@@ -170,5 +170,5 @@ export function unobservedDuring(
         ? undefined
         : { kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` };
     })
-    .filter((finding) => finding !== undefined);
+    .filter((problem) => problem !== undefined);
 }

@@ -84,9 +84,9 @@ test("a request that was in flight at injection may be the delayed one", () => {
 const run: RunResult = {
   seed: 1,
   metrics: { ...measure(observed), ...measureRequests(observed, {}).metrics },
-  proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delayMs: 90 }],
+  impacts: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delayMs: 90 }],
   lostWrites: [],
-  findings: [],
+  problems: [],
   waitedMs: {},
   stuck: [],
   histories: [],
@@ -226,7 +226,7 @@ test("a run is inconclusive if the fault had no effect, or a limit has no measur
     evaluateRun(
       {
         ...run,
-        proofs: [{ what: "cp1", effect: "0 packets lost", tookEffect: false, delayMs: 90 }],
+        impacts: [{ what: "cp1", effect: "0 packets lost", tookEffect: false, delayMs: 90 }],
       },
       expect,
     ).verdict,

@@ -1,13 +1,13 @@
-import type { Proof } from "./verdict.ts";
+import type { Impact } from "./verdict.ts";
 
 /**
  * What the power failures among these faults did to data that wasn't synced; undefined if there
  * were none.
  */
 export function unsyncedWrites(
-  proofs: readonly Proof[],
+  impacts: readonly Impact[],
 ): { wereLost: "all" | "some" | "none"; text: string } | undefined {
-  const failures = proofs.filter(({ effect }) => effect.startsWith("powered off "));
+  const failures = impacts.filter(({ effect }) => effect.startsWith("powered off "));
   if (failures.length === 0) return undefined;
   // flotillad appends how a power failure in its cluster falls short of a real one
   // (`powerFailureLimit`).

@@ -29,7 +29,7 @@ export interface HistoryResult extends HistoryVerdict {
 }
 
 /** What a workload's clients have observed. Times are in milliseconds since the first fault. */
-export interface WorkloadResult extends WorkloadVerdict {
+export interface ClientWorkloadResult extends WorkloadVerdict {
   name: string;
   model: ModelName;
   history: History;
@@ -43,12 +43,13 @@ export interface WorkloadResult extends WorkloadVerdict {
 }
 
 /** What is known of a workload while it runs. */
-export type WorkloadProgress = Pick<
-  WorkloadResult,
+export type ClientWorkloadProgress = Pick<
+  ClientWorkloadResult,
   "name" | "model" | "history" | "anomalies" | "outage" | "lostWindow"
 >;
 
-export interface Proof {
+/** What a fault or an operation did to one target. */
+export interface Impact {
   what: string;
   effect: string;
   /** Whether the fault took effect. The name is part of the JSON report. */
@@ -60,7 +61,7 @@ export interface Proof {
 }
 
 /** A problem that prevents a run from passing. */
-export interface Finding {
+export interface Problem {
   /**
    * - wrong: fails the run.
    * - unavailable: fails the run, unless the host was busy, which may be the cause.
@@ -81,18 +82,18 @@ export interface RunResult {
   seed: number;
   metrics: Metrics;
   sources?: RequestMetrics["sources"];
-  /** What was done to each target, with the proof that it took effect. */
-  proofs: Proof[];
+  /** What was done to each target, and whether it took effect. */
+  impacts: Impact[];
   /** Acknowledged API writes that were missing at the end. */
   lostWrites: string[];
   /** What probes, loads and the steps of the workflow have found. */
-  findings: Finding[];
+  problems: Problem[];
   waitedMs: Observations["waitedMs"];
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
-  /** The results of the client workloads. Their anomalies are also in `findings`. */
-  workloads: WorkloadResult[];
+  /** The results of the client workloads. Their anomalies are also in `problems`. */
+  workloads: ClientWorkloadResult[];
   /** Why the run was aborted; undefined if it completed. */
   aborted: string | undefined;
   /** The host's load during the run. */
@@ -108,12 +109,12 @@ export interface Evaluation {
 export const INTERRUPTED = "interrupted";
 
 /**
- * Computes a run's verdict from its worst finding. A run without an effective fault never passes.
+ * Computes a run's verdict from its worst problem. A run without an effective fault never passes.
  */
 export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const { aborted, load } = run;
-  const found = (kind: Finding["kind"]) =>
-    run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
+  const found = (kind: Problem["kind"]) =>
+    run.problems.filter((problem) => problem.kind === kind).map(({ reason }) => reason);
   const wrong = correctnessFailures(run);
   const slow =
     aborted === undefined
@@ -136,9 +137,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (slow.length > 0) return { verdict: "failed", reasons: slow };
 
-  const power = run.workloads.length > 0 ? unsyncedWrites(run.proofs) : undefined;
+  const power = run.workloads.length > 0 ? unsyncedWrites(run.impacts) : undefined;
   const inconclusiveReasons = [
-    ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
+    ...(run.impacts.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
     ...(power?.wereLost === "none"
       ? [`the power failure didn't test durability: ${power.text}`]
@@ -153,7 +154,7 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
     (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
       ? ["nothing was written that a watch could show"]
       : []),
-    ...run.proofs
+    ...run.impacts
       .filter(({ tookEffect }) => !tookEffect)
       .map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
     ...limits(expect)
@@ -169,8 +170,8 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
  * Lists the incorrect data of a run. That fails it even on a CPU-starved host, and even if it was
  * aborted afterward.
  */
-export const correctnessFailures = ({ findings, lostWrites, histories }: RunResult): string[] => [
-  ...findings.filter(({ kind }) => kind === "wrong").map(({ reason }) => reason),
+export const correctnessFailures = ({ problems, lostWrites, histories }: RunResult): string[] => [
+  ...problems.filter(({ kind }) => kind === "wrong").map(({ reason }) => reason),
   ...lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
   ...histories.flatMap(({ violations }) =>
     violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`),

@@ -1,7 +1,7 @@
 import { isApiError } from "@flotilla/api";
 import { type Clock, errorMessage, isProgrammingError, waitFor } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Finding } from "../measure/verdict.ts";
+import type { Problem } from "../measure/verdict.ts";
 
 const POLL_INTERVAL_MS = 250;
 
@@ -17,7 +17,7 @@ export interface OperationDeps {
 /** An operation can't complete because of the application. */
 export class BlockedError extends Error {
   override name = "BlockedError";
-  readonly blocked: NonNullable<Finding["blocked"]>;
+  readonly blocked: NonNullable<Problem["blocked"]>;
 
   constructor(message: string, blocked: BlockedError["blocked"] = {}) {
     super(message);

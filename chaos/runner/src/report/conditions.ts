@@ -53,7 +53,7 @@ export function fidelity({
 }: Outcome): Fact[] {
   const defaults = `kubeadm's timeouts${flags.length > 0 ? ", unless the flags change them" : ""}`;
   const timing = failoverShortcuts.length > 0 ? "faster than production" : defaults;
-  const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
+  const power = unsyncedWrites(runs.flatMap(({ impacts }) => impacts));
   const conditions: Fact[] = [
     ["Components", distribution],
     ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
@@ -70,7 +70,7 @@ export function conditions(outcome: Outcome, { featured: { run } }: Story): Fact
   const all: Fact[] = [
     ...fidelity(outcome),
     ["Cluster", nodes.join(", ")],
-    ["Images", run.evidence.images.join(", ")],
+    ["Images", run.logs.images.join(", ")],
     ["Snapshot", outcome.experiment.spec.snapshot ?? ""],
     ["Blocked", outcome.blockedEgress ?? ""],
     ["Host", `${run.load.isBusy ? "busy; " : ""}${loadText(run.load)}`],

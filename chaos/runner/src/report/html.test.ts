@@ -39,11 +39,11 @@ const outcome = {
     {
       seed: 7,
       metrics: { election: 250, recovery: Number.POSITIVE_INFINITY, failedRequests: 1 },
-      proofs: [
+      impacts: [
         { what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", tookEffect: true, delayMs: 90 },
       ],
       lostWrites: [],
-      findings: [],
+      problems: [],
       stuck: [],
       workloads: [],
       load: { cores: 2, perCore: 0.5, peakPerCore: 3, lateMs: 4, isBusy: false },
@@ -62,7 +62,7 @@ const outcome = {
       roles: [],
       faults: [],
       waitedMs: {},
-      evidence: { entries: [], total: 0, gaps: [], images: [] },
+      logs: { entries: [], total: 0, gaps: [], images: [] },
       redact: (text: string) => text,
       observations: {
         steadyMs: 0,

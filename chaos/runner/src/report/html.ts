@@ -23,7 +23,7 @@ const MAX_PROGRESS_LINES = 500;
 const MAX_FILE_LENGTH = 100_000;
 
 /**
- * Renders the HTML report: the finding, one run in detail, then all runs, the conditions, and how
+ * Renders the HTML report: the headline, one run in detail, then all runs, the conditions, and how
  * to repeat it.
  */
 export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: string): string {
@@ -117,8 +117,8 @@ function measurements(outcome: Outcome): string {
 }
 
 /** Renders each fault with its effect, and everything that the terminal showed. */
-function faultsHtml({ proofs, events, observations: { injectedMs } }: Run): string {
-  const texts = proofs.map(
+function faultsHtml({ impacts, events, observations: { injectedMs } }: Run): string {
+  const texts = impacts.map(
     ({ what, effect, tookEffect }) =>
       `${tookEffect ? "" : "No effect on "}${tookEffect && effect.includes(what) ? effect : `${what}: ${effect}`}`,
   );

@@ -1,4 +1,4 @@
-// The part of the report that the dashboard shows: the timeline and the findings, first while they
+// The part of the report that the dashboard shows: the timeline and the problems, first while they
 // grow, and then with the verdict.
 import type { Clock, Timer } from "@flotilla/base";
 import type { Experiment } from "@flotilla/chaos-experiment";
@@ -56,12 +56,12 @@ export class LiveReport {
     const story = buildStory(outcome);
     const { run, number } = story.featured;
     const tally = story.tally && `<p class="caption">${story.tally}. This is run ${number}.</p>`;
-    const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}${caveatHtml(outcome)}</div>`;
+    const header = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}${caveatHtml(outcome)}</div>`;
     const operations = run.workloads.flatMap(({ anomalies }) =>
       anomalies.map((anomaly) => anomalyHtml(anomaly, { withDetails: false })),
     );
     this.publish(
-      `${finding}${cardsHtml(outcome, story)}${tally}${timeline(run)}${operations.join("")}`,
+      `${header}${cardsHtml(outcome, story)}${tally}${timeline(run)}${operations.join("")}`,
     );
   }
 

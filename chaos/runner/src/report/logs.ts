@@ -9,13 +9,8 @@ const MAX_MARKS = 100;
  * Renders the pods' logs and events in one list, between what the experiment did and found. Its
  * filters need no script.
  */
-export function logsHtml({
-  evidence,
-  events,
-  workloads,
-  observations: { injectedMs },
-}: Run): string {
-  const { entries, total, gaps } = evidence;
+export function logsHtml({ logs, events, workloads, observations: { injectedMs } }: Run): string {
+  const { entries, total, gaps } = logs;
   const missing =
     gaps.length > 0
       ? `<details><summary>Some logs are incomplete</summary>${list(gaps)}</details>`

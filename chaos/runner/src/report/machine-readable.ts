@@ -21,9 +21,9 @@ export function toJson(outcome: Outcome, date: string): string {
     ({
       seed,
       metrics,
-      proofs,
+      impacts,
       lostWrites,
-      findings,
+      problems,
       stuck,
       histories,
       workloads,
@@ -31,14 +31,14 @@ export function toJson(outcome: Outcome, date: string): string {
       load,
       events,
       roles,
-      evidence,
+      logs,
       observations,
     }) => ({
       seed,
       metrics,
-      proofs,
+      proofs: impacts,
       lostWrites,
-      findings,
+      findings: problems,
       stuck,
       histories,
       workloads: workloads.map(workloadJson),
@@ -56,7 +56,7 @@ export function toJson(outcome: Outcome, date: string): string {
         ms: Math.round(atMs - observations.injectedMs),
         text,
       })),
-      logs: evidence.entries.map(({ atMs, ...entry }) => ({
+      logs: logs.entries.map(({ atMs, ...entry }) => ({
         ms: Math.round(atMs - observations.injectedMs),
         ...entry,
       })),

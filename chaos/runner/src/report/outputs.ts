@@ -3,7 +3,7 @@ import type { RunResult } from "../measure/verdict.ts";
 /** The deduplicated output of the failed checks of all runs, each with its failure reason. */
 export function listOutputs(runs: readonly RunResult[]): { reason: string; output: string }[] {
   const all = runs
-    .flatMap(({ findings }) => findings)
+    .flatMap(({ problems }) => problems)
     .map(({ reason, output = "" }) => ({ reason, output }))
     .filter(({ output }) => output !== "");
   return [...new Map(all.map((each) => [`${each.reason}\n${each.output}`, each])).values()];

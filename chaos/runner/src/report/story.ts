@@ -2,12 +2,12 @@
 import { groupBy } from "@flotilla/base";
 import { countedSamples, describeRequests, isFailure, type Series } from "../measure/samples.ts";
 import {
+  type ClientWorkloadResult,
   correctnessFailures,
   type Evaluation,
   evaluateRun,
   format,
   INTERRUPTED,
-  type WorkloadResult,
 } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
@@ -159,8 +159,8 @@ function countRequests(loads: readonly Series[]): { failed: number; text: string
   return counts;
 }
 
-function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {
-  const sum = (count: (workload: WorkloadResult) => number) =>
+function whatWorkloadsShow(workloads: readonly ClientWorkloadResult[]): string {
+  const sum = (count: (workload: ClientWorkloadResult) => number) =>
     workloads.reduce((total, workload) => total + count(workload), 0);
   const areAll = (model: string) => workloads.every((workload) => workload.model === model);
   // Only a set proves that each write is there. In a counter or a queue, operations with an unknown

@@ -3,7 +3,7 @@
 import { groupBy, type NonEmpty } from "@flotilla/base";
 import type { Anomaly, ClientOperation, Period } from "@flotilla/checkers";
 import { countedSamples, type Series, seriesLabel } from "../measure/samples.ts";
-import { format, type WorkloadProgress } from "../measure/verdict.ts";
+import { type ClientWorkloadProgress, format } from "../measure/verdict.ts";
 import { holdersText, type RoleHistory } from "../roles/tracker.ts";
 import type { RunProgress } from "../run/run-once.ts";
 import { type FaultPeriod, faultText, SIMULTANEOUS_MS } from "../workloads/circumstances.ts";
@@ -310,7 +310,7 @@ const instant = (atMs: number): Period => ({ fromMs: atMs, toMs: atMs });
 function clientLanes(
   axis: TimeAxis,
   { samples }: Series,
-  workload: WorkloadProgress | undefined,
+  workload: ClientWorkloadProgress | undefined,
   relative: Relative,
 ): Lane[] {
   const periods = ({ isSuccess }: { isSuccess: boolean }) =>
@@ -338,7 +338,7 @@ function clientLanes(
  * A lane for each outcome. With several servers, what they acknowledged has a lane for each, which
  * is how a split brain shows.
  */
-function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress): Lane[] {
+function operationLanes(axis: TimeAxis, { history, anomalies }: ClientWorkloadProgress): Lane[] {
   const culprits = new Map(
     anomalies.flatMap((anomaly) =>
       findCulprits(anomaly).map((each) => [each, ANOMALY_LABELS[anomaly.kind]] as const),
@@ -386,7 +386,10 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
   ];
 }
 
-function windowLanes(axis: TimeAxis, { outage, lostWindow, anomalies }: WorkloadProgress): Lane[] {
+function windowLanes(
+  axis: TimeAxis,
+  { outage, lostWindow, anomalies }: ClientWorkloadProgress,
+): Lane[] {
   const lane = (label: string, tone: Tone, period: Period | undefined): Lane[] => {
     if (!period) return [];
     const shapes = `<rect class="fill-${tone}" ${axis.extent(period)} y="4" height="6" rx="1"/>`;

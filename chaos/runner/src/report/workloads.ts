@@ -2,7 +2,7 @@
 import { table } from "@flotilla/base";
 import { nameList } from "@flotilla/chaos-experiment";
 import type { Anomaly, ClientOperation, History } from "@flotilla/checkers";
-import type { RunResult, WorkloadResult } from "../measure/verdict.ts";
+import type { ClientWorkloadResult, RunResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./writers/escape.ts";
 import { seconds, sentenceClass } from "./writers/html.ts";
 
@@ -21,7 +21,7 @@ export function workloadLine({
   unproven,
   toleratedLoss,
   history,
-}: WorkloadResult): string {
+}: ClientWorkloadResult): string {
   const counts = `${writes.ok} writes acknowledged, ${writes.fail} failed, ${writes.info} with an unknown outcome`;
   const kinds = anomalies.map(({ kind }) => kind.replace("-", " ")).join(", ");
   const result = kinds
@@ -32,7 +32,7 @@ export function workloadLine({
   return `${name}: ${result}; ${counts}${describeFinalReads(history)}${toleratedLoss ? `; within the limit for dataLoss, ${toleratedLoss}` : ""}`;
 }
 
-/** Says how far the evidence reaches. */
+/** Says what the final read has covered. */
 function describeFinalReads(history: History): string {
   const reads = history.filter(({ final, type }) => final && type === "ok");
   if (reads.length === 0) return "";
@@ -161,7 +161,7 @@ export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: bo
 }
 
 /** A workload's part of the JSON report. Its history has a file of its own. */
-export function workloadJson({ history, anomalies, ...rest }: WorkloadResult): object {
+export function workloadJson({ history, anomalies, ...rest }: ClientWorkloadResult): object {
   const bounded = anomalies.map((anomaly) => ({
     ...anomaly,
     operations: anomaly.operations.slice(0, OPERATIONS_IN_JSON),

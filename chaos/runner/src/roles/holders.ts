@@ -43,7 +43,7 @@ export interface Observation {
   why: string;
 }
 
-type Finding = Pick<Observation, "holders" | "why">;
+type Holders = Pick<Observation, "holders" | "why">;
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 /** How many candidates a message quotes. */
@@ -89,7 +89,7 @@ async function byCommand(
   command: string[],
   candidates: Stored<Pod>[],
   { execInPod, privilegedRoles }: HolderDeps,
-): Promise<Finding> {
+): Promise<Holders> {
   const timeoutMs = Math.ceil(durationToMs(role.timeout));
 
   /** @throws Error unless the role's command succeeds in the pod */
@@ -141,7 +141,7 @@ async function byLease(
   name: string,
   candidates: Stored<Pod>[],
   deps: HolderDeps,
-): Promise<Finding> {
+): Promise<Holders> {
   let lease: Lease | undefined;
   const read = async (signal: AbortSignal) => {
     lease = await deps.api.get(Leases, name, { namespace, signal }).catch(ignoreNotFound);
@@ -185,7 +185,7 @@ function byService(
   { namespace, service }: Role,
   candidates: Stored<Pod>[],
   slices: readonly EndpointSlice[],
-): Finding {
+): Holders {
   const own = slices.filter(
     ({ metadata }) =>
       metadata.namespace === namespace && metadata.labels?.[SERVICE_LABEL] === service,

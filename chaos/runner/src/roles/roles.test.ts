@@ -39,7 +39,7 @@ const run = (cluster: SimulatedCluster, role: object) =>
 
 const BY_COMMAND = { command: ["is-primary"] };
 const hit = ({ runs }: Awaited<ReturnType<typeof run>>) =>
-  runs[0]?.proofs.map(({ what }) => what.replace("pod default/", ""));
+  runs[0]?.impacts.map(({ what }) => what.replace("pod default/", ""));
 
 test("each fault hits the pod that holds the role when it starts, and the reports show the holders", async () => {
   const cluster = threePods();

@@ -663,7 +663,7 @@ test("abortWithStatusCheck aborts at the failureThreshold, heals the fault and r
   };
   const { verdict, reasons, runs } = await runScenario("8s");
   assert.deepEqual(
-    [verdict, reasons[0], runs[0]!.proofs.length],
+    [verdict, reasons[0], runs[0]!.impacts.length],
     ["aborted", "the status check health aborted the workflow", 1],
   );
   assert.equal((await runScenario("2500ms")).verdict, "passed");

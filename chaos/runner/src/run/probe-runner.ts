@@ -8,7 +8,7 @@ import { EtcdHistory } from "../histories/etcd-history.ts";
 import { etcdMembers } from "../histories/etcd-members.ts";
 import { HOLD_MS } from "../measure/checks.ts";
 import { isFailure, type Sample, type Series, seriesLabel } from "../measure/samples.ts";
-import type { Finding, HistoryResult } from "../measure/verdict.ts";
+import type { HistoryResult, Problem } from "../measure/verdict.ts";
 import type { Attempt, RequestDeps } from "../watch/attempt.ts";
 import { createHttpClient } from "../watch/http.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
@@ -107,7 +107,7 @@ export class ProbeRunner {
    * Reports the HTTP requests that weren't sent since this time. An outage may have gone unnoticed
    * then.
    */
-  findSkippedRequests(sinceMs: number): Finding[] {
+  findSkippedRequests(sinceMs: number): Problem[] {
     const skipped = this.skips.reduce(
       (sum, { atMs, count }) => (atMs > sinceMs ? sum + count : sum),
       0,

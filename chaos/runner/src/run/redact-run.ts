@@ -1,22 +1,22 @@
 import type { Anomaly, ClientOperation } from "@flotilla/checkers";
-import type { Finding, RunResult, WorkloadResult } from "../measure/verdict.ts";
+import type { ClientWorkloadResult, Problem, RunResult } from "../measure/verdict.ts";
 
-type Quoting = Pick<RunResult, "findings" | "workloads" | "aborted"> & {
+type Quoting = Pick<RunResult, "problems" | "workloads" | "aborted"> & {
   events: { atMs: number; text: string; mark: boolean }[];
 };
 
 /** Returns the results that quote a client, a probe or a check, with all of that redacted. */
 export function redactResults(
-  { findings, workloads, aborted, events }: Quoting,
+  { problems, workloads, aborted, events }: Quoting,
   redact: (text: string) => string,
 ): Quoting {
-  const redactFinding = ({ reason, output, ...finding }: Finding) => ({
-    ...finding,
+  const redactProblem = ({ reason, output, ...problem }: Problem) => ({
+    ...problem,
     reason: redact(reason),
     ...(output && { output: redact(output) }),
   });
 
-  const redactWorkload = (workload: WorkloadResult): WorkloadResult => {
+  const redactWorkload = (workload: ClientWorkloadResult): ClientWorkloadResult => {
     // An anomaly refers to the same objects as the history.
     const redacted = new Map(
       workload.history.map((each) => [
@@ -44,7 +44,7 @@ export function redactResults(
   };
 
   return {
-    findings: findings.map(redactFinding),
+    problems: problems.map(redactProblem),
     workloads: workloads.map(redactWorkload),
     aborted: aborted && redact(aborted),
     events: events.map((event) => ({ ...event, text: redact(event.text) })),

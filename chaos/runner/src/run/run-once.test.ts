@@ -95,7 +95,7 @@ test("an interrupted run heals its fault, and reports it", async () => {
   cluster.onFault = () => cluster.later(2200, () => cluster.interrupt.abort());
   const { runs } = await cluster.run(spec, { control });
 
-  assert.deepEqual([runs[0]?.aborted, runs[0]?.proofs.length], ["interrupted", 1]);
+  assert.deepEqual([runs[0]?.aborted, runs[0]?.impacts.length], ["interrupted", 1]);
   assert.deepEqual(
     events.filter((event) => !event.startsWith("probe")),
     [...PREPARE, "inject", "heal", "enable backoff"],

@@ -13,7 +13,7 @@ import type { ApiClient } from "@flotilla/client";
 import { ConnectionError } from "@flotilla/client/client-go.ts";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { describeError } from "@flotilla/process/terminal.ts";
-import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
+import { type CollectedLogs, LogCollector } from "../logs/collector.ts";
 import { BASELINE_MS, omitOrdinaryFailures } from "../measure/baseline.ts";
 import {
   afterFaults,
@@ -33,10 +33,10 @@ import {
 } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import {
-  type Finding,
+  type ClientWorkloadProgress,
   INTERRUPTED,
+  type Problem,
   type RunResult,
-  type WorkloadProgress,
 } from "../measure/verdict.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import { AlertWatch } from "../watch/alerts.ts";
@@ -44,8 +44,8 @@ import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
 import type { FaultPeriod } from "../workloads/circumstances.ts";
-import type { WorkloadHost } from "../workloads/client-pods.ts";
-import { type Checked, Workloads } from "../workloads/workloads.ts";
+import type { ClientWorkloadHost } from "../workloads/client-pods.ts";
+import { type Checked, ClientWorkloads } from "../workloads/workloads.ts";
 import { runBeforeFaults } from "./before-faults.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
@@ -63,7 +63,7 @@ export interface RunDeps {
   api: ApiClient;
   control: Control;
   requests: RequestDeps;
-  workloadHost: WorkloadHost;
+  workloadHost: ClientWorkloadHost;
   /** The roles whose command may run in privileged pods, as `requireConsent` returns them. */
   privilegedRoles?: readonly string[];
   /** Measures the host's CPU load. */
@@ -90,7 +90,7 @@ export interface Run extends RunResult {
   hasRecovered: boolean;
   roles: RoleHistory[];
   faults: readonly FaultPeriod[];
-  evidence: Evidence;
+  logs: CollectedLogs;
   /** Hides Secrets and the host's paths. The other fields have been through it. */
   redact: (text: string) => string;
 }
@@ -98,7 +98,7 @@ export interface Run extends RunResult {
 /** What a run's timeline shows. Before the first fault, `injectedMs` is the start of the run. */
 export interface RunProgress extends Pick<Run, "events" | "roles" | "faults"> {
   observations: Pick<Observations, "injectedMs" | "endMs" | "series"> & { steadyMs?: number };
-  workloads: readonly WorkloadProgress[];
+  workloads: readonly ClientWorkloadProgress[];
 }
 
 const STEADY_STATE_TIMEOUT_MS = 60_000;
@@ -150,7 +150,7 @@ interface Recovery {
   /** Whether all probes, loads and workloads work again. */
   isSteady: boolean;
   faultsEndedMs: number;
-  findings: Finding[];
+  problems: Problem[];
   stuck: string[];
 }
 
@@ -168,12 +168,12 @@ class ExperimentRun {
   private readonly startMs: number;
 
   private readonly view: ClusterView;
-  private readonly collector: EvidenceCollector;
+  private readonly collector: LogCollector;
   private readonly probeRunner: ProbeRunner;
   private readonly observer: RecoveryObserver;
   private readonly load: HostLoad;
   private readonly roleTracker: RoleTracker;
-  private readonly workloads: Workloads;
+  private readonly workloads: ClientWorkloads;
 
   /** Stops everything that watches the cluster. */
   private readonly finished = new AbortController();
@@ -182,9 +182,9 @@ class ExperimentRun {
 
   // Any step may fail, and the report shows what was known by then.
   private readonly events: Run["events"] = [];
-  private readonly findings: Finding[] = [];
+  private readonly problems: Problem[] = [];
   private steadyMs: number | undefined;
-  private proofs: RunResult["proofs"] = [];
+  private impacts: RunResult["impacts"] = [];
   private recovery: Recovery | undefined;
   private aborted: string | undefined;
 
@@ -199,7 +199,7 @@ class ExperimentRun {
     const view = new ClusterView(deps);
     const listPods = () => view.pods.lister.list();
     this.view = view;
-    this.collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
+    this.collector = new LogCollector(deps, experiment, view.pods, view.nodes.lister);
 
     this.probeRunner = new ProbeRunner({
       ...deps,
@@ -226,7 +226,7 @@ class ExperimentRun {
       pods: listPods,
       slices: () => view.slices.lister.list(),
     });
-    this.workloads = new Workloads({ ...deps, progress }, experiment, listPods);
+    this.workloads = new ClientWorkloads({ ...deps, progress }, experiment, listPods);
     this.startMs = clock.monotonic();
   }
 
@@ -270,15 +270,15 @@ class ExperimentRun {
   async waitForSteadyState(): Promise<number> {
     const { clock, signal } = this.deps;
     const polling = { intervalMs: POLL_INTERVAL_MS, signal };
-    const findings = await waitFor(clock, polling, ({ waitedMs }) => {
+    const problems = await waitFor(clock, polling, ({ waitedMs }) => {
       // The first attempt has its own timeout.
       const failing = beforeFaults(this.probeRunner.series);
       return failing?.length === 0 || waitedMs > STEADY_STATE_TIMEOUT_MS ? failing : undefined;
     });
-    if (!findings) throw new Error(INTERRUPTED);
+    if (!problems) throw new Error(INTERRUPTED);
 
-    this.findings.push(...findings);
-    if (this.findings.length > 0) {
+    this.problems.push(...problems);
+    if (this.problems.length > 0) {
       throw new Error("the steady state was not reached before the fault");
     }
 
@@ -322,7 +322,7 @@ class ExperimentRun {
     const stepDeps = this.createStepDeps(AbortSignal.any(failing ? [signal, failing] : [signal]));
 
     const result = await runWorkflow(faults, stepDeps).finally(() => workflowFinished.abort());
-    this.proofs = result.proofs;
+    this.impacts = result.impacts;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
   }
@@ -336,7 +336,7 @@ class ExperimentRun {
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
     this.recovery = await this.waitUntilSteadyAgain(steadyMs, alerted);
 
-    this.findings.push(...this.recovery.findings, ...(await alerted).flat());
+    this.problems.push(...this.recovery.problems, ...(await alerted).flat());
     for (const problem of await unheld) {
       this.report({ kind: "unavailable", reason: `after the faults, ${problem}` });
     }
@@ -370,14 +370,14 @@ class ExperimentRun {
 
   /** Reads the data back, and checks the histories for anomalies. */
   async checkCorrectness(observations: Observations): Promise<Checks> {
-    const { findings, probeRunner } = this;
+    const { problems, probeRunner } = this;
 
     const workloads = await this.workloads.finish(observations, this.recovery);
     if (workloads.isInterrupted) this.aborted = INTERRUPTED;
-    findings.unshift(...workloads.findings);
+    problems.unshift(...workloads.problems);
 
     const histories = await probeRunner.check();
-    findings.push(
+    problems.push(
       ...brokenContinuous(probeRunner.series, observations),
       ...probeRunner.findSkippedRequests(observations.steadyMs),
     );
@@ -391,34 +391,32 @@ class ExperimentRun {
     await this.trackingRoles;
   }
 
-  /** Computes the metrics, and collects the evidence for the report. */
+  /** Computes the metrics, and collects the logs for the report. */
   async analyze(observations: Observations, checks: Checks): Promise<Run> {
-    const { aborted, collector, events, experiment, findings, observer } = this;
+    const { aborted, collector, events, experiment, problems, observer } = this;
     const { results: workloads, metrics } = checks.workloads;
     const { redact } = collector;
 
     const roles = this.roleTracker.histories();
     events.sort((a, b) => a.atMs - b.atMs);
     const measured = measureRun(observations, observer, experiment.spec.expect, metrics);
-    const evidence = await collector.finish(
-      listKeyMoments(observations.injectedMs, workloads, events),
-    );
+    const logs = await collector.finish(listKeyMoments(observations.injectedMs, workloads, events));
 
     return {
       seed: this.seed,
       ...measured,
       waitedMs: observations.waitedMs,
-      proofs: this.proofs,
+      impacts: this.impacts,
       lostWrites: checks.lostWrites,
       stuck: this.recovery?.stuck ?? [],
       histories: checks.histories,
-      ...redactResults({ findings, workloads, aborted, events }, redact),
+      ...redactResults({ problems, workloads, aborted, events }, redact),
       load: this.load.summary(),
       observations,
       hasRecovered: this.recovery?.isSteady ?? false,
       roles,
       faults: this.workloads.faults,
-      evidence,
+      logs,
       redact,
     };
   }
@@ -499,13 +497,13 @@ class ExperimentRun {
     if (problems.length > 0) progress(`not recovered after ${timeout}: ${problems.join("; ")}`);
 
     const firstMs = observer.injectedMs ?? endedMs;
-    const wasSustained = this.proofs.some(({ healMs }) => healMs !== undefined);
+    const wasSustained = this.impacts.some(({ healMs }) => healMs !== undefined);
     const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
     const late = recoveredLate(series, firstMs, durationToMs(expect.recovery));
     return {
       isSteady: unrecovered.length === 0,
       faultsEndedMs: endedMs,
-      findings: [...unrecovered, ...late, ...unobserved],
+      problems: [...unrecovered, ...late, ...unobserved],
       stuck,
     };
   }
@@ -520,8 +518,8 @@ class ExperimentRun {
   private readonly progress = (text: string, atMs = this.deps.clock.monotonic()): void =>
     this.recordEvent({ atMs, text, mark: true });
 
-  private readonly report = (finding: Finding): void => {
-    this.findings.push(finding);
+  private readonly report = (problem: Problem): void => {
+    this.problems.push(problem);
   };
 }
 
@@ -547,11 +545,11 @@ function measureRun(
 
 /**
  * Finds acknowledged API writes that are missing. If the written data can't be read back, it is
- * unknown whether a write was lost. That is reported as a finding.
+ * unknown whether a write was lost. That is reported as a problem.
  */
 function findLostWrites(
   probeRunner: ProbeRunner,
-  report: (finding: Finding) => void,
+  report: (problem: Problem) => void,
 ): Promise<RunResult["lostWrites"]> {
   return probeRunner.lostWrites().catch((error) => {
     report({
@@ -565,7 +563,7 @@ function findLostWrites(
 /** The times around which logs are of interest, on the monotonic clock. */
 function listKeyMoments(
   injectedMs: number,
-  workloads: readonly WorkloadProgress[],
+  workloads: readonly ClientWorkloadProgress[],
   events: Run["events"],
 ): number[] {
   const periods = workloads.flatMap(({ anomalies }) =>
@@ -680,7 +678,7 @@ function watchAbortCondition(
       const failing = failingNow(counted);
       sinceMs = failing.length > 0 ? (sinceMs ?? clock.monotonic()) : undefined;
       if (sinceMs === undefined || clock.monotonic() - sinceMs <= limitMs) continue;
-      for (const finding of failing) report(finding);
+      for (const problem of failing) report(problem);
       return abort.abort(new Error(`abortWhen: a probe or load failed for longer than ${limit}`));
     }
   })();

@@ -90,8 +90,8 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
       requests: {} as RequestDeps,
     },
   );
-  const outcome = running.then(({ proofs, failure }) => ({
-    proofs,
+  const outcome = running.then(({ impacts, failure }) => ({
+    impacts,
     error: failure && errorMessage(failure.error),
   }));
 
@@ -108,7 +108,7 @@ const pause = (name: string, node: string, deadline: string): Template => ({
 
 test("children of Serial run one after another, and each fault is healed after its deadline", async () => {
   const serial = { name: "all", templateType: "Serial", children: ["a", "wait", "b"] };
-  const { calls, proofs } = await runTemplates([
+  const { calls, impacts } = await runTemplates([
     serial,
     pause("a", "worker1", "5s"),
     { name: "wait", templateType: "Suspend", deadline: "3s" },
@@ -116,7 +116,7 @@ test("children of Serial run one after another, and each fault is healed after i
   ]);
   assert.deepEqual(calls, ["0 s inject", "5 s heal", "8 s inject", "10 s heal"]);
   assert.deepEqual(
-    proofs.map(({ what, tookEffect }) => [what, tookEffect]),
+    impacts.map(({ what, tookEffect }) => [what, tookEffect]),
     [
       ["worker1", true],
       ["worker2", true],

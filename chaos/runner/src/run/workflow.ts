@@ -19,7 +19,7 @@ import { runTask } from "./steps/task.ts";
 import { runUpgrade } from "./steps/upgrade.ts";
 
 export interface WorkflowResult {
-  proofs: RunResult["proofs"];
+  impacts: RunResult["impacts"];
   /** The error of the first step that threw one, which aborts all others. */
   failure: { error: unknown } | undefined;
 }
@@ -43,7 +43,7 @@ class WorkflowRun {
   private readonly deps: StepDeps;
   private readonly steps = new Map<string, Step>();
   private readonly jobs = new Map<string, Job>();
-  private readonly proofs: RunResult["proofs"] = [];
+  private readonly impacts: RunResult["impacts"] = [];
   private failure: { error: unknown } | undefined;
   /** Wakes up the main loop after a change. */
   private wake = () => {};
@@ -73,7 +73,7 @@ class WorkflowRun {
       if (!this.applyPlan(plan)) await this.pause(plan.nextMs);
     }
     signal.removeEventListener("abort", wake);
-    return { proofs: this.proofs, failure: this.failure };
+    return { impacts: this.impacts, failure: this.failure };
   }
 
   /**
@@ -158,25 +158,25 @@ class WorkflowRun {
         await runStatusCheck(template, deps);
         return [];
       case "Schedule":
-        this.addProofs(template, await runSchedule(template.schedule!, template.deadline, deps));
+        this.addImpacts(template, await runSchedule(template.schedule!, template.deadline, deps));
         return [];
       case "Upgrade":
-        this.addProofs(template, await runUpgrade(template.upgrade!.to, deps));
+        this.addImpacts(template, await runUpgrade(template.upgrade!.to, deps));
         return [];
       case "Operation":
-        this.addProofs(template, await runOperation(template.operation!, deps));
+        this.addImpacts(template, await runOperation(template.operation!, deps));
         return [];
       default:
-        this.addProofs(template, await runFault(template, deps));
+        this.addImpacts(template, await runFault(template, deps));
         return [];
     }
   }
 
-  private addProofs({ name }: Template, proofs: RunResult["proofs"]): void {
-    if (proofs.length === 0) {
+  private addImpacts({ name }: Template, impacts: RunResult["impacts"]): void {
+    if (impacts.length === 0) {
       this.deps.report({ kind: "unproven", reason: `step ${name} injected no fault` });
     }
-    this.proofs.push(...proofs);
+    this.impacts.push(...impacts);
   }
 
   private template(name: string): Template {

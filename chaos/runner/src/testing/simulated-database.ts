@@ -3,7 +3,7 @@ import { Pods } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ProcessOutput } from "../workloads/client.ts";
-import type { WorkloadHost } from "../workloads/client-pods.ts";
+import type { ClientWorkloadHost } from "../workloads/client-pods.ts";
 
 /**
  * The outcome of an operation. With "hang", "crash" and "misnumber", it takes effect, but the
@@ -40,7 +40,7 @@ export class SimulatedDatabase {
     this.elements.length = 0;
   }
 
-  host(): WorkloadHost {
+  host(): ClientWorkloadHost {
     return {
       install: { node: "/bin/node", dist: "/dist", path: "/bin" },
       readFile: (path) => Buffer.from(path),

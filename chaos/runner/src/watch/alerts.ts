@@ -1,7 +1,7 @@
 import { type Clock, sleep, waitFor } from "@flotilla/base";
 import type { ExpectedAlert } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
-import type { Finding } from "../measure/verdict.ts";
+import type { Problem } from "../measure/verdict.ts";
 import type { RequestDeps } from "./attempt.ts";
 import { prometheusCaller } from "./prometheus.ts";
 import { tryOnce } from "./repeat.ts";
@@ -49,7 +49,7 @@ export class AlertWatch {
   private readonly alert: ExpectedAlert;
   private readonly deps: AlertDeps;
   private call: ((signal: AbortSignal) => Promise<Rules>) | undefined;
-  private findings: Promise<Finding[]> = Promise.resolve([]);
+  private problems: Promise<Problem[]> = Promise.resolve([]);
 
   constructor(alert: ExpectedAlert, deps: AlertDeps) {
     this.alert = alert;
@@ -70,24 +70,24 @@ export class AlertWatch {
       });
     }
     if (reading.state === "inactive") {
-      this.findings = this.watch();
+      this.problems = this.watch();
     } else {
       const why =
         reading.state === "unknown"
           ? reading.why
           : `it was already ${reading.state} before the first fault`;
-      const finding = this.unproven(why);
-      progress(finding.reason);
-      this.findings = Promise.resolve([finding]);
+      const problem = this.unproven(why);
+      progress(problem.reason);
+      this.problems = Promise.resolve([problem]);
     }
   }
 
   /** Resolves once the alert has fired or its time is up, and at once if there was no fault. */
-  async result(): Promise<Finding[]> {
-    return this.deps.injectedMs() === undefined ? [] : this.findings;
+  async result(): Promise<Problem[]> {
+    return this.deps.injectedMs() === undefined ? [] : this.problems;
   }
 
-  private async watch(): Promise<Finding[]> {
+  private async watch(): Promise<Problem[]> {
     const { clock, progress, signal } = this.deps;
     const { within } = this.alert;
     /** Why the state was unknown at some time. The alert may have fired and resolved then. */
@@ -166,7 +166,7 @@ export class AlertWatch {
     return labels.length === 0 ? this.alert.name : `${this.alert.name}{${labels.join(",")}}`;
   }
 
-  private unproven(why: string): Finding {
+  private unproven(why: string): Problem {
     return { kind: "unproven", reason: `the alert ${this.title} could not be checked: ${why}` };
   }
 }

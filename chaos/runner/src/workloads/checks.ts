@@ -5,7 +5,7 @@ import { isConditionTrue, isNotFound, Jobs, type Pod, Pods } from "@flotilla/api
 import { type Clock, errorMessage, waitFor } from "@flotilla/base";
 import type { CheckSpec } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
-import type { Finding } from "../measure/verdict.ts";
+import type { Problem } from "../measure/verdict.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { commandAttempt, ExitError } from "../watch/command.ts";
 import { CheckError } from "../watch/output.ts";
@@ -28,21 +28,21 @@ export interface CheckDeps {
 }
 
 /** Runs the checks one after another. */
-export async function runChecks(checks: readonly CheckSpec[], deps: CheckDeps): Promise<Finding[]> {
-  const findings: Finding[] = [];
+export async function runChecks(checks: readonly CheckSpec[], deps: CheckDeps): Promise<Problem[]> {
+  const problems: Problem[] = [];
   for (const check of checks) {
     if (deps.signal.aborted) break;
-    const finding = await runCheck(check, deps);
-    deps.progress(finding?.reason ?? `check ${check.name} passed`);
-    if (finding) findings.push(finding);
+    const problem = await runCheck(check, deps);
+    deps.progress(problem?.reason ?? `check ${check.name} passed`);
+    if (problem) problems.push(problem);
   }
-  return findings;
+  return problems;
 }
 
 async function runCheck(
   { name, timeout, command, job }: CheckSpec,
   deps: CheckDeps,
-): Promise<Finding | undefined> {
+): Promise<Problem | undefined> {
   const timedOut = new AbortController();
   const timer = deps.clock.setTimeout(() => timedOut.abort(), durationToMs(timeout));
   const signal = AbortSignal.any([deps.signal, timedOut.signal]);

@@ -1,6 +1,6 @@
 import { isNotFound, type Pod, Pods, Secrets, Services } from "@flotilla/api";
 import { type Clock, waitFor, withTimeout } from "@flotilla/base";
-import type { EnvVar, WorkloadSpec } from "@flotilla/chaos-experiment";
+import type { ClientWorkloadSpec, EnvVar } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
 import { unreadyPod } from "../watch/unready.ts";
@@ -20,7 +20,7 @@ const FATAL_REASONS = new Set([
 ]);
 
 /** What workloads need from outside the Kubernetes API. */
-export interface WorkloadHost {
+export interface ClientWorkloadHost {
   install: Install;
   /** Reads a file by its path relative to the experiment file. */
   readFile: (path: string) => Buffer;
@@ -34,7 +34,7 @@ export interface WorkloadHost {
 interface ClientPodsDeps {
   clock: Clock;
   api: ApiClient;
-  workloadHost: WorkloadHost;
+  workloadHost: ClientWorkloadHost;
   signal: AbortSignal;
 }
 
@@ -44,12 +44,12 @@ export class ClientPods {
   readonly variables = new Map<string, string>();
   private readonly deps: ClientPodsDeps;
   private readonly experiment: string;
-  private readonly workload: WorkloadSpec;
+  private readonly workload: ClientWorkloadSpec;
   private readonly namespace: string;
   /** For each client, its pod as it was created and as it was last seen. */
   private readonly pods: { desired: Pod; observed: Pod }[] = [];
 
-  constructor(deps: ClientPodsDeps, experiment: string, workload: WorkloadSpec) {
+  constructor(deps: ClientPodsDeps, experiment: string, workload: ClientWorkloadSpec) {
     this.deps = deps;
     this.experiment = experiment;
     this.workload = workload;

@@ -1,4 +1,4 @@
-// Turns the histories of a run's workloads into findings and metrics. Everything here is pure.
+// Turns the histories of a run's workloads into problems and metrics. Everything here is pure.
 
 import type { Expectations } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
@@ -10,9 +10,9 @@ import {
   type History,
 } from "@flotilla/checkers";
 import type { Metrics } from "../measure/metrics.ts";
-import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdict.ts";
+import type { ClientWorkloadProgress, ClientWorkloadResult, Problem } from "../measure/verdict.ts";
 import { circumstances, type FaultPeriod } from "./circumstances.ts";
-import type { Workload } from "./workload.ts";
+import type { ClientWorkload } from "./workload.ts";
 
 export interface EvaluationContext {
   expect: Expectations;
@@ -22,7 +22,7 @@ export interface EvaluationContext {
   podName: (node: string) => string;
 }
 
-type Recorded = Pick<Workload, "spec" | "history" | "protocolError" | "unread" | "crash">;
+type Recorded = Pick<ClientWorkload, "spec" | "history" | "protocolError" | "unread" | "crash">;
 
 /**
  * Checks the history of a client workload.
@@ -32,7 +32,7 @@ export function evaluateWorkload(
   { spec, history: recorded, protocolError, unread, crash }: Recorded,
   context: EvaluationContext,
   steadyMs: number,
-): WorkloadResult {
+): ClientWorkloadResult {
   const history = relativeHistory(recorded, context);
   const verdict = checkWorkload(history, spec, steadyMs - context.injectedMs);
   const violation = protocolError && `its client violated the protocol: ${protocolError}`;
@@ -80,7 +80,7 @@ export function evaluateWorkload(
 export function workloadProgress(
   { spec, history: recorded }: Recorded,
   context: EvaluationContext,
-): WorkloadProgress {
+): ClientWorkloadProgress {
   const history = relativeHistory(recorded, context);
   const found = [
     ...(spec.model === "register" ? findStaleReads(history) : []),
@@ -113,16 +113,16 @@ function explained(
   }));
 }
 
-export const workloadFindings = (results: readonly WorkloadResult[]): Finding[] =>
+export const listWorkloadProblems = (results: readonly ClientWorkloadResult[]): Problem[] =>
   results.flatMap(({ name, anomalies, unproven }) => [
     ...anomalies.map(
-      ({ summary }): Finding => ({
+      ({ summary }): Problem => ({
         kind: "wrong",
         reason: results.length > 1 ? `${name}: ${summary}` : summary,
       }),
     ),
     ...unproven.map(
-      (reason): Finding => ({ kind: "unproven", reason: `workload ${name}: ${reason}` }),
+      (reason): Problem => ({ kind: "unproven", reason: `workload ${name}: ${reason}` }),
     ),
   ]);
 
@@ -131,7 +131,7 @@ export const workloadFindings = (results: readonly WorkloadResult[]): Finding[] 
  * or if the lost writes can't be named.
  */
 export function workloadMetrics(
-  results: readonly WorkloadResult[],
+  results: readonly ClientWorkloadResult[],
 ): Pick<Metrics, "downtime" | "dataLoss"> {
   if (results.length === 0) return {};
   const downtime = Math.max(...results.map(({ downtimeMs }) => downtimeMs));
@@ -142,7 +142,7 @@ export function workloadMetrics(
   if (windowsMs.length > 0) return { downtime, dataLoss: Math.max(...windowsMs) };
   // A register's lost write leaves no trace if it is overwritten before the next read.
   if (results.every(({ model }) => model === "register")) return { downtime };
-  const mayHaveLost = ({ unproven, anomalies }: WorkloadResult) =>
+  const mayHaveLost = ({ unproven, anomalies }: ClientWorkloadResult) =>
     unproven.length > 0 ||
     anomalies.some(({ kind }) => ["lost", "diverged", "stale", "not-linearizable"].includes(kind));
   return results.some(mayHaveLost) ? { downtime } : { downtime, dataLoss: 0 };

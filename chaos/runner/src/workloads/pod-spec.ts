@@ -5,7 +5,11 @@
 import { basename } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
-import { BUILT_IN_CLIENTS, durationToMs, type WorkloadSpec } from "@flotilla/chaos-experiment";
+import {
+  BUILT_IN_CLIENTS,
+  type ClientWorkloadSpec,
+  durationToMs,
+} from "@flotilla/chaos-experiment";
 import { DNS_DOMAIN, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 
@@ -23,12 +27,12 @@ const FOREVER_SECONDS = 2 ** 31 - 1;
  * Returns the namespace of a workload's pods. Without an image, a pod has its node's file system,
  * which is only allowed in kube-system.
  */
-export const podNamespace = ({ image, namespace }: WorkloadSpec): string =>
+export const podNamespace = ({ image, namespace }: ClientWorkloadSpec): string =>
   image ? namespace : "kube-system";
 
 export const ownerLabels = (
   experiment: string,
-  { name }: WorkloadSpec,
+  { name }: ClientWorkloadSpec,
 ): Record<string, string> => ({
   [EXPERIMENT_LABEL]: experiment,
   [WORKLOAD_LABEL]: name,
@@ -49,7 +53,7 @@ export interface PodContext {
 }
 
 /** Builds the pod of a client. Clients are numbered from 0. */
-export function clientPod(workload: WorkloadSpec, client: number, context: PodContext): Pod {
+export function clientPod(workload: ClientWorkloadSpec, client: number, context: PodContext): Pod {
   const { image, nodes = [], files = [] } = workload;
   const { name } = context;
   const labels = ownerLabels(context.experiment, workload);
@@ -124,7 +128,7 @@ function onNodeFileSystem(
  * The command that starts a client's process, for its node's shell.
  * @throws Error if the pod isn't running
  */
-export function execCommand(workload: WorkloadSpec, pod: Pod): string[] {
+export function execCommand(workload: ClientWorkloadSpec, pod: Pod): string[] {
   const [status] = pod.status?.containerStatuses ?? [];
   const id = status?.state?.running && status.containerID?.replace(/^.*:\/\//, "");
   if (!id) throw new Error(`the pod ${pod.metadata.name} isn't running`);
@@ -140,7 +144,7 @@ export function execCommand(workload: WorkloadSpec, pod: Pod): string[] {
   ];
 }
 
-function builtInCommand(workload: WorkloadSpec): string[] {
+function builtInCommand(workload: ClientWorkloadSpec): string[] {
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   const { model, singlePrimary = false } = workload;
   const settings = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EndpointSlices, Pods, Services } from "@flotilla/api";
-import type { WorkloadSpec } from "@flotilla/chaos-experiment";
+import type { ClientWorkloadSpec } from "@flotilla/chaos-experiment";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import { findReplicas } from "./replicas.ts";
 
@@ -45,7 +45,7 @@ async function find(client: object, lastServer?: string): Promise<string> {
     variables: new Map([["HOST", "db"]]),
     signal: interrupt.signal,
   };
-  const found = await findReplicas({ namespace, ...client } as WorkloadSpec, deps);
+  const found = await findReplicas({ namespace, ...client } as ClientWorkloadSpec, deps);
   return found.map(({ name, port }) => (port ? `${name}:${port}` : name)).join(" ");
 }
 

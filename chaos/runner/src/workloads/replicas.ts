@@ -10,7 +10,7 @@ import {
   Services,
   type Stored,
 } from "@flotilla/api";
-import type { WorkloadSpec } from "@flotilla/chaos-experiment";
+import type { ClientWorkloadSpec } from "@flotilla/chaos-experiment";
 import { SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import { findCandidates } from "../roles/holders.ts";
@@ -39,7 +39,10 @@ export interface ReplicaDeps {
  * Returns the replicas, or none if this workload is only read through its clients.
  * @throws Error if it should have replicas, but none is found
  */
-export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promise<Replica[]> {
+export async function findReplicas(
+  spec: ClientWorkloadSpec,
+  deps: ReplicaDeps,
+): Promise<Replica[]> {
   const { replicas, namespace } = spec;
   // An HTTP API has no request that shows a queue's messages without consuming them.
   if (
@@ -95,7 +98,7 @@ function arePeers(a: Pod, b: Pod): boolean {
 
 /** The addresses that a built-in client is configured with. */
 function listServerUrls(
-  { redis, postgres, etcd, nats, http }: WorkloadSpec,
+  { redis, postgres, etcd, nats, http }: ClientWorkloadSpec,
   variables: ReplicaDeps["variables"],
 ): URL[] {
   const single = redis ?? postgres;

@@ -1,44 +1,44 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { type Clock, errorMessage, type Random, randomName, withTimeout } from "@flotilla/base";
-import type { WorkloadSpec } from "@flotilla/chaos-experiment";
+import type { ClientWorkloadSpec } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import { type ClientOperation, OperationGenerator } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
 import type { Attempt } from "../watch/attempt.ts";
 import { WorkloadClient } from "./client.ts";
-import { ClientPods, type WorkloadHost } from "./client-pods.ts";
+import { ClientPods, type ClientWorkloadHost } from "./client-pods.ts";
 import { readFinalState } from "./final-read.ts";
 import { findReplicas, type Replica } from "./replicas.ts";
 
 const API_TIMEOUT_MS = 10_000;
 
-export interface WorkloadDeps {
+export interface ClientWorkloadDeps {
   clock: Clock;
   random: Random;
   api: ApiClient;
-  workloadHost: WorkloadHost;
+  workloadHost: ClientWorkloadHost;
   progress: (text: string) => void;
   /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
 
 /** The clients of one workload in one run, and their history. */
-export class Workload {
-  readonly spec: WorkloadSpec;
+export class ClientWorkload {
+  readonly spec: ClientWorkloadSpec;
   /** The clients' operations, in the order of their completions. */
   readonly history: ClientOperation[] = [];
   /** The first invalid completion. The others can't be trusted then. */
   protocolError: string | undefined;
   /** The clients and replicas whose final state couldn't be read, and why. */
   unread: string[] = [];
-  private readonly deps: WorkloadDeps;
+  private readonly deps: ClientWorkloadDeps;
   /** Names this run's keys and pods. */
   private readonly id: string;
   private readonly generator: OperationGenerator;
   private readonly pods: ClientPods;
   private readonly clients: WorkloadClient[];
 
-  constructor(deps: WorkloadDeps, experiment: string, spec: WorkloadSpec) {
+  constructor(deps: ClientWorkloadDeps, experiment: string, spec: ClientWorkloadSpec) {
     this.deps = deps;
     this.spec = spec;
     // A run that is repeated with its seed needs other keys.

@@ -1,10 +1,10 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
-import type { Experiment, Injection, WorkloadSpec } from "@flotilla/chaos-experiment";
+import type { ClientWorkloadSpec, Experiment, Injection } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Metrics } from "../measure/metrics.ts";
 import type { Window } from "../measure/samples.ts";
-import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdict.ts";
+import type { ClientWorkloadProgress, ClientWorkloadResult, Problem } from "../measure/verdict.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
 import { type CheckDeps, runChecks } from "./checks.ts";
@@ -12,28 +12,28 @@ import { describeInjection, type FaultPeriod } from "./circumstances.ts";
 import {
   type EvaluationContext,
   evaluateWorkload,
-  workloadFindings,
+  listWorkloadProblems,
   workloadMetrics,
   workloadProgress,
 } from "./evaluate.ts";
-import { Workload, type WorkloadDeps } from "./workload.ts";
+import { ClientWorkload, type ClientWorkloadDeps } from "./workload.ts";
 
-type Deps = WorkloadDeps & CheckDeps & { log: Logger };
+type Deps = ClientWorkloadDeps & CheckDeps & { log: Logger };
 
 export interface Checked {
-  results: WorkloadResult[];
-  findings: Finding[];
+  results: ClientWorkloadResult[];
+  problems: Problem[];
   metrics: Metrics;
   /** Whether the user has interrupted the run, so that something may not have been checked. */
   isInterrupted: boolean;
 }
 
 /** All workloads and checks of one run, and what is needed to explain their anomalies. */
-export class Workloads {
+export class ClientWorkloads {
   private readonly deps: Deps;
   private readonly experiment: Experiment;
   private readonly listPods: () => readonly Stored<Pod>[];
-  private readonly workloads: Workload[] = [];
+  private readonly workloads: ClientWorkload[] = [];
   /** The periods of the faults, on the monotonic clock. One that still lasts ends at Infinity. */
   readonly faults: FaultPeriod[] = [];
   /** The names of the pods by IP address, including pods that a fault has deleted. */
@@ -50,9 +50,9 @@ export class Workloads {
    * Starts the clients of all workloads.
    * @param repeat must call each of a workload's attempts at its rate
    */
-  async start(repeat: (spec: WorkloadSpec, attempts: Attempt[]) => void): Promise<void> {
+  async start(repeat: (spec: ClientWorkloadSpec, attempts: Attempt[]) => void): Promise<void> {
     for (const spec of this.experiment.spec.workloads) {
-      const workload = new Workload(this.deps, this.experiment.metadata.name, spec);
+      const workload = new ClientWorkload(this.deps, this.experiment.metadata.name, spec);
       this.workloads.push(workload);
       repeat(spec, await workload.start());
     }
@@ -107,15 +107,15 @@ export class Workloads {
 
     const context = this.context(injectedMs);
     const results = workloads.map((workload) => evaluateWorkload(workload, context, steadyMs));
-    const findings = [
-      ...workloadFindings(results),
+    const problems = [
+      ...listWorkloadProblems(results),
       ...(recovery?.isSteady ? await runChecks(checks, deps) : []),
     ];
     const isInterrupted = deps.signal.aborted && workloads.length + checks.length > 0;
-    return { results, findings, metrics: workloadMetrics(results), isInterrupted };
+    return { results, problems, metrics: workloadMetrics(results), isInterrupted };
   }
 
-  progress(injectedMs: number): WorkloadProgress[] {
+  progress(injectedMs: number): ClientWorkloadProgress[] {
     const context = this.context(injectedMs);
     return this.workloads.map((workload) => workloadProgress(workload, context));
   }

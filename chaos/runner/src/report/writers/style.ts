@@ -1,5 +1,5 @@
 /**
- * The styles of what the dashboard shows too: the finding, its figures, the timeline and the
+ * The styles of what the dashboard shows too: the headline, its figures, the timeline and the
  * operations. There they are in a shadow root, whose Content-Security-Policy forbids `style`
  * attributes. So these parts place everything with classes and SVG attributes.
  */

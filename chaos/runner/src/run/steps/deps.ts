@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { EndReason, FaultContext, Injection } from "@flotilla/chaos-experiment";
-import type { Finding } from "../../measure/verdict.ts";
+import type { Problem } from "../../measure/verdict.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
 import type { InjectionCallbacks } from "../../watch/recovery-observer.ts";
 import type { Control } from "../control.ts";
@@ -31,7 +31,7 @@ export interface StepDeps {
   /**
    * Called for everything that keeps the experiment from passing, but doesn't abort the workflow.
    */
-  report: (finding: Finding) => void;
+  report: (problem: Problem) => void;
   /**
    * Aborts when the step must stop, with an `EndReason` as its reason. The step then heals its
    * faults.

@@ -19,10 +19,10 @@ const SEARCH_AFTER_FAULT_MS = 60_000;
 const SEARCH_INTERVAL_MS = 200;
 
 /**
- * Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the proofs
+ * Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the impacts
  * that it took effect.
  */
-export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
+export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["impacts"]> {
   const kind = faultKind(template.templateType);
   const startMs = deps.clock.monotonic();
   const { name, deadline, untilFailover } = template;
@@ -54,7 +54,7 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
     );
   }
   over.abort();
-  const proofs = await Promise.all(injected.map(({ end }) => end()));
+  const impacts = await Promise.all(injected.map(({ end }) => end()));
 
   if (failure) throw failure.reason;
   if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
@@ -64,7 +64,7 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
       reason: `no other pod took over the role ${untilFailover} while step ${name} lasted`,
     });
   }
-  return proofs;
+  return impacts;
 }
 
 function findTargets(
@@ -115,8 +115,8 @@ export async function searchTargets<T>(
 }
 
 interface InjectedFault {
-  /** Heals the fault and returns its proof. */
-  end: () => Promise<RunResult["proofs"][number]>;
+  /** Heals the fault and returns its impact. */
+  end: () => Promise<RunResult["impacts"][number]>;
   /** Aborts if the fault is healed externally. */
   stopped?: AbortSignal;
 }

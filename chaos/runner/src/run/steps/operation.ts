@@ -17,7 +17,7 @@ import {
 } from "@flotilla/chaos-experiment";
 import { FAULTS } from "@flotilla/faults";
 import { parseObjects } from "@flotilla/kubectl/objects/files.ts";
-import type { Proof } from "../../measure/verdict.ts";
+import type { Impact } from "../../measure/verdict.ts";
 import { evictPods, listDrainedPods, requireControllers } from "../../operations/evict.ts";
 import { findServedKind } from "../../operations/kinds.ts";
 import {
@@ -46,10 +46,10 @@ interface Part {
 type Deps = StepDeps & OperationDeps;
 
 /**
- * Runs an operation on its targets. One that is blocked is reported as a finding.
+ * Runs an operation on its targets. One that is blocked is reported as a problem.
  * @throws NoTargetError, UnresolvedRoleError
  */
-export async function runOperation(operation: Operation, stepDeps: StepDeps): Promise<Proof[]> {
+export async function runOperation(operation: Operation, stepDeps: StepDeps): Promise<Impact[]> {
   const timeoutMs = durationToMs(operation.timeout);
   const deps: Deps = { ...stepDeps, api: stepDeps.requests.api, timeoutMs };
   const { action, manifests } = operation;
@@ -173,13 +173,13 @@ async function drainInTurn(
   nodes: readonly string[],
   operation: Operation,
   deps: Deps,
-): Promise<Proof[]> {
+): Promise<Impact[]> {
   const { api, clock, control, owner, signal } = deps;
-  const proofs: Proof[] = [];
+  const impacts: Impact[] = [];
   let isBlocked = false;
-  const report: Deps["report"] = (finding) => {
+  const report: Deps["report"] = (problem) => {
     isBlocked = true;
-    deps.report(finding);
+    deps.report(problem);
   };
 
   for (const node of nodes) {
@@ -193,27 +193,27 @@ async function drainInTurn(
         await evictPods(pods, deps);
       };
       const part = { id: node, what: node, pods, isEmpty: pods.length === 0, run };
-      proofs.push(await perform(part, operation, { ...deps, report }));
+      impacts.push(await perform(part, operation, { ...deps, report }));
     } finally {
       await cordon.release();
     }
   }
 
-  const effective = proofs.filter(({ tookEffect }) => tookEffect);
-  return effective.length > 0 ? effective : proofs;
+  const effective = impacts.filter(({ tookEffect }) => tookEffect);
+  return effective.length > 0 ? effective : impacts;
 }
 
 /**
  * Performs a part of an operation. For the measurements, it is a fault that lasts until it is
  * complete.
  */
-async function perform(part: Part, operation: Operation, deps: Deps): Promise<Proof> {
+async function perform(part: Part, operation: Operation, deps: Deps): Promise<Impact> {
   const action = operation.action === "maintenance" ? "drain" : operation.action;
   const { clock, progress, signal } = deps;
   const { id, what, pods = [] } = part;
   const { predicate = "" } = FAULTS[action];
-  const proof = { what, tookEffect: true, delayMs: 0, healMs: 0 };
-  if (part.isEmpty) return { ...proof, tookEffect: false, effect: "there was nothing to do" };
+  const impact = { what, tookEffect: true, delayMs: 0, healMs: 0 };
+  if (part.isEmpty) return { ...impact, tookEffect: false, effect: "there was nothing to do" };
 
   const hits = { ...NOTHING_HIT, pods: pods.filter(isPodReady).map((pod) => pod.metadata.uid) };
   const run = async () => {
@@ -228,13 +228,13 @@ async function perform(part: Part, operation: Operation, deps: Deps): Promise<Pr
     const effect = signal.aborted ? `the ${action} of ${what} was stopped` : message;
     if (signal.aborted) deps.report({ kind: "unproven", reason: effect });
     progress(effect);
-    return { ...proof, effect };
+    return { ...impact, effect };
   } catch (error) {
     if (!(error instanceof BlockedError)) throw error;
     const effect = `the ${action} of ${what} is blocked: ${error.message}`;
     deps.report({ kind: "unavailable", reason: effect, blocked: error.blocked });
     progress(effect);
-    return { ...proof, effect };
+    return { ...impact, effect };
   } finally {
     watched.healed();
   }

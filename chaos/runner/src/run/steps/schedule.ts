@@ -5,12 +5,12 @@ import type { RunResult } from "../../measure/verdict.ts";
 import type { StepDeps } from "./deps.ts";
 import { runFault } from "./fault.ts";
 
-/** Injects a fault on a schedule until the step ends. Resolves to the proofs of all injections. */
+/** Injects a fault on a schedule until the step ends. Resolves to the impacts of all injections. */
 export async function runSchedule(
   spec: ScheduleSpec,
   deadline: string | undefined,
   deps: StepDeps,
-): Promise<RunResult["proofs"]> {
+): Promise<RunResult["impacts"]> {
   const { clock, signal, progress } = deps;
   const kind = faultKind(spec.type);
   const { field } = kind;
@@ -26,7 +26,7 @@ export async function runSchedule(
     ...(duration ? { deadline: duration } : {}),
   };
 
-  const proofs: RunResult["proofs"] = [];
+  const impacts: RunResult["impacts"] = [];
   const running = new Set<Promise<void>>();
   let failure: unknown;
   for (let lastMs = clock.now(); !signal.aborted && !failure; ) {
@@ -50,7 +50,7 @@ export async function runSchedule(
 
     const run = runFault(template, deps)
       .then(
-        (found) => void proofs.push(...found),
+        (found) => void impacts.push(...found),
         (error) => {
           failure = error;
         },
@@ -61,5 +61,5 @@ export async function runSchedule(
 
   await Promise.all(running);
   if (failure) throw failure;
-  return proofs;
+  return impacts;
 }

@@ -8,7 +8,7 @@ const WHAT = "the control plane";
  * Runs `flotilla upgrade`. For the measurements, it is a fault that lasts until it is complete.
  * @param source a version, or the absolute path of a directory
  */
-export async function runUpgrade(source: string, deps: StepDeps): Promise<RunResult["proofs"]> {
+export async function runUpgrade(source: string, deps: StepDeps): Promise<RunResult["impacts"]> {
   const { clock, control, progress, signal } = deps;
   const run = async () => {
     await control.upgrade(source, progress, signal);

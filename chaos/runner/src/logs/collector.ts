@@ -20,7 +20,7 @@ import {
 } from "@flotilla/client";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { boundedOutput } from "../watch/output.ts";
-import type { WorkloadHost } from "../workloads/client-pods.ts";
+import type { ClientWorkloadHost } from "../workloads/client-pods.ts";
 import { WORKLOAD_LABEL } from "../workloads/pod-spec.ts";
 import { ContainerLog } from "./container-log.ts";
 import { excerpt, type LogEntry } from "./excerpt.ts";
@@ -50,7 +50,7 @@ const TIMEOUT_MS = 4000;
  */
 const EVENT_DELAY_MS = 2000;
 
-export interface Evidence {
+export interface CollectedLogs {
   /** The entries around the faults and anomalies, in chronological order. */
   entries: LogEntry[];
   /** How many were collected. */
@@ -67,12 +67,12 @@ interface CollectorDeps {
   log: Logger;
   api: ApiClient;
   requests: RequestDeps;
-  workloadHost: Pick<WorkloadHost, "install">;
+  workloadHost: Pick<ClientWorkloadHost, "install">;
   /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
 
-export class EvidenceCollector {
+export class LogCollector {
   private readonly deps: CollectorDeps;
   private readonly pods: Informer<Pod>;
   private readonly nodes: Lister<Node> | undefined;
@@ -161,7 +161,7 @@ export class EvidenceCollector {
    * Stops collecting, and returns the entries around the given moments.
    * @param momentsMs times on the monotonic clock, the most interesting first
    */
-  async finish(momentsMs: readonly number[]): Promise<Evidence> {
+  async finish(momentsMs: readonly number[]): Promise<CollectedLogs> {
     const { clock, signal } = this.deps;
     this.stopped.abort();
     const logs = [...this.logs.values()];

@@ -100,13 +100,13 @@ test("logs outlive the container and the pod, each line is there once, and event
   };
 
   const { runs } = await cluster.run(spec);
-  assert.deepEqual(textsOf(runs[0]?.evidence.entries), [
+  assert.deepEqual(textsOf(runs[0]?.logs.entries), [
     "twice",
     "twice",
     "Unhealthy: refused",
     "second",
   ]);
-  assert.deepEqual(runs[0]?.evidence.gaps, []);
+  assert.deepEqual(runs[0]?.logs.gaps, []);
 });
 
 test("no report has a Secret's value or markup, whether a pod or a probe has printed it", async () => {
@@ -147,8 +147,8 @@ test("logs that can't be redacted are omitted", async () => {
     throw apiError("Forbidden", "no");
   });
   const { verdict, runs } = await cluster.run(spec);
-  assert.deepEqual([verdict, runs[0]?.evidence.entries], ["passed", []]);
-  assert.match(runs[0]?.evidence.gaps.join() ?? "", /Secrets couldn't be read/);
+  assert.deepEqual([verdict, runs[0]?.logs.entries], ["passed", []]);
+  assert.match(runs[0]?.logs.gaps.join() ?? "", /Secrets couldn't be read/);
 });
 
 test("credentials in the experiment itself are redacted, but not references to them", () => {
