@@ -56,6 +56,7 @@ async function requestedNamespace(
   const hostEnv = {
     home,
     proxies,
+    variables: {},
     path: "",
     dist: join(home, "missing-dist"),
     isTerminal: false,

@@ -32,6 +32,7 @@ async function cliIn(
   const hostEnv = {
     home,
     proxies,
+    variables: {},
     path: "",
     dist: join(home, "missing-dist"),
     isTerminal: false,

@@ -1,4 +1,4 @@
-import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
+import type { Context } from "@flotilla/cluster-client/context.ts";
 import { isLocked } from "@flotilla/cluster-client/drill-lock.ts";
 import { withApi } from "@flotilla/cluster-client/why/with-api.ts";
 import { actCommands, createProgram, runCommands, whyCommand } from "@flotilla/portable-commands";
@@ -20,8 +20,8 @@ import { labCommands } from "./commands/lab.ts";
 import { nodeExecCommands } from "./commands/node-exec.ts";
 import { snapshotCommands } from "./commands/snapshot.ts";
 import { timelineCommand } from "./commands/timeline.ts";
+import { type ContextOptions, createContext } from "./create-context.ts";
 import { groupCommands } from "./help.ts";
-import { addComposeProject, rewriteHints } from "./hints.ts";
 
 /** Adds all commands. */
 function addCommands(program: Command, context: Context): void {
@@ -51,31 +51,14 @@ function addCommands(program: Command, context: Context): void {
   groupCommands(program);
 }
 
-type BaseContext = Omit<Context, "rewriteHints" | "selected" | "withCluster">;
-
-function createContext(base: BaseContext): Context {
-  const selected = { flags: [] };
-  const { command, removal } = base.hostEnv;
-  const rewrite = (text: string) =>
-    addComposeProject(rewriteHints(text, command, selected.flags), removal);
-  const context: Context = {
-    ...base,
-    selected,
-    rewriteHints: rewrite,
-    printErr: (text) => base.printErr(rewrite(text)),
-    withCluster: (options, callback) => withControl(context, options, callback),
-  };
-  return context;
-}
-
 /** Returns all commands without running any. The CLI reference is generated from them. */
-export function commandTree(base: BaseContext): Command {
-  const context = createContext(base);
+export function commandTree(options: ContextOptions): Command {
+  const context = createContext(options);
   return createProgram(context, (program) => addCommands(program, context));
 }
 
 /** Runs one command line and resolves to the exit code. */
-export function runProgram(base: BaseContext, argv: readonly string[]): Promise<number> {
-  const context = createContext(base);
+export function runProgram(options: ContextOptions, argv: readonly string[]): Promise<number> {
+  const context = createContext(options);
   return runCommands(context, (program) => addCommands(program, context), argv);
 }

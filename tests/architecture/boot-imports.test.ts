@@ -36,13 +36,7 @@ test("only the programs that run experiments, labs and drills load zod when they
   const programs = [...chains.keys()].filter((path) => path.endsWith("/main.ts")).sort();
   assert.deepEqual(
     programs,
-    [
-      "chaos/check/src/chaos/main.ts",
-      "chaos/check/src/main.ts",
-      "learn/exercise-runner/src/drills/main.ts",
-      "learn/exercise-runner/src/labs/main.ts",
-      "learn/playground/src/main.ts",
-    ],
+    ["chaos/check/src/chaos/main.ts", "chaos/check/src/main.ts", "learn/playground/src/main.ts"],
     programs.map((path) => chains.get(path)).join("\n"),
   );
 });

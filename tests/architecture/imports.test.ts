@@ -257,6 +257,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "cluster/portable-commands": ["base", "cluster-client", "faults", "recording", "rpc"],
   "cluster/tools": ["api", "base", "client", "cri", "kubectl", "process", "rpc"],
   cli: [
+    "bootstrap",
+    "exercise-runner",
     "api",
     "base",
     "client",

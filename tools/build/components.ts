@@ -54,8 +54,6 @@ const PROGRAMS = {
   workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   faultfs: "chaos/fault-agent/src/faultfs/main.ts",
-  "lab-runner": "learn/exercise-runner/src/labs/main.ts",
-  "drill-runner": "learn/exercise-runner/src/drills/main.ts",
 
   cloud: "extras/cloud/provider/src/main.ts",
   "cloud-controller-manager": "extras/cloud/controller-manager/src/main.ts",
@@ -63,6 +61,17 @@ const PROGRAMS = {
   "cluster-autoscaler": "extras/cloud/autoscaler/src/main.ts",
   federation: "extras/federation/controller/src/main.ts",
   classroom: "extras/classroom/src/main.ts",
+};
+
+/**
+ * The modules that the CLI imports lazily, by the name of their bundle. In the CLI's own bundle,
+ * every command would have to read them. Each bundle has its own copy of the modules that it
+ * imports, so `instanceof` doesn't work across them.
+ */
+const COMMAND_BUNDLES = {
+  "cli-bootstrap": "@flotilla/bootstrap/host-commands.ts",
+  "cli-lab": "@flotilla/exercise-runner/labs",
+  "cli-drill": "@flotilla/exercise-runner/drills",
 };
 
 /** The name of the bundle with grpc-js, which all programs share. */
@@ -169,7 +178,7 @@ const unused: Plugin = {
 };
 
 // Few processes call grpc-js or record traces, but many can. In bundles of their own, these
-// libraries are only read and parsed by those that do.
+// libraries are only read and parsed by those that do. The same goes for large commands.
 const sharedBundles: Plugin = {
   name: "shared-bundles",
   setup(build) {
@@ -179,6 +188,11 @@ const sharedBundles: Plugin = {
         ? { path: OPENTELEMETRY, namespace: "shared" }
         : undefined,
     );
+    for (const [name, specifier] of Object.entries(COMMAND_BUNDLES)) {
+      build.onResolve({ filter: new RegExp(`^${specifier}$`) }, ({ kind }) =>
+        kind === "dynamic-import" ? { path: name, namespace: "shared" } : undefined,
+      );
+    }
     build.onResolve({ filter: /.*/, namespace: "shared" }, ({ path }) => ({
       path,
       external: true,
@@ -244,15 +258,22 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     // The exporter's ES module loads grpc-js through createRequire, which esbuild can't follow.
     conditions: ["require"],
   });
+  const commandEntryPoints = "cli" in entryPoints ? COMMAND_BUNDLES : {};
+  const commands = await bundler.bundle({
+    ...library,
+    entryPoints: commandEntryPoints,
+    plugins: [unused, sharedBundles, builtins],
+  });
 
-  for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry]) {
+  for (const { path, contents, text } of [...programs, ...commands, ...grpcJs, ...openTelemetry]) {
     writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
   }
 
   const bundleScript = (path: string) =>
     bundler.bundleFile({ entryPoints: [path], platform: "node", format: "esm" });
   const launcher = await bundleScript("tools/build/launcher.ts");
-  for (const name of [...Object.keys(entryPoints), GRPC_JS, OPENTELEMETRY]) {
+  const names = Object.keys({ ...entryPoints, ...commandEntryPoints });
+  for (const name of [...names, GRPC_JS, OPENTELEMETRY]) {
     writeIfChanged(join(DIST, `${name}.mjs`), launcher);
   }
   writeIfChanged(PRECOMPILE, await bundleScript("tools/build/precompile.ts"));

@@ -25,6 +25,7 @@ const BUNDLES = [
   "flotillad",
   "bootstrap",
   "cli",
+  "cli-bootstrap",
   "validation-worker",
 ];
 

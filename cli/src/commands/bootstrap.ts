@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { Context } from "@flotilla/cluster-client/context.ts";
 import type { Command } from "commander";
+import { flushAndExit } from "../run-and-exit.ts";
 import { runLocal } from "../run-local.ts";
 
 const COMMANDS = {
@@ -18,9 +19,12 @@ const HOSTS = "hosts";
 export const isHostCommand = (name: string | undefined): boolean =>
   name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
 
-/** Adds the multi-host commands. They delegate to a separate binary, which parses their options. */
+/**
+ * Adds the multi-host commands. They share their options with the nodes' `kubeadm`, so the bootstrap
+ * workspace declares and parses them.
+ */
 export function hostCommands(program: Command, context: Context): void {
-  const add = (name: string, summary: string, argv: readonly string[]) =>
+  const add = (name: string, summary: string) =>
     program
       .command(name)
       .summary(summary)
@@ -28,17 +32,18 @@ export function hostCommands(program: Command, context: Context): void {
       .allowUnknownOption()
       .allowExcessArguments()
       .passThroughOptions()
-      .argument("[arguments...]")
-      .action(async (args: string[]) => {
-        const { code } = await runLocal([...argv, ...args], true);
-        process.exitCode = code;
-      });
-  const { dist } = context.hostEnv;
+      .argument("[arguments...]");
+
   for (const [name, summary] of Object.entries(COMMANDS)) {
-    add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
+    add(name, summary).action(async (args: string[]) => {
+      const { runHostCommand } = await import("@flotilla/bootstrap/host-commands.ts");
+      await flushAndExit(await runHostCommand(context.hostEnv, [name, ...args]));
+    });
   }
-  add(HOSTS, "Create simulated hosts to try init and join", [
-    "sh",
-    join(dist, "../examples/hosts/hosts.sh"),
-  ]);
+
+  add(HOSTS, "Create simulated hosts to try init and join").action(async (args: string[]) => {
+    const script = join(context.hostEnv.dist, "../examples/hosts/hosts.sh");
+    const { code } = await runLocal(["sh", script, ...args], true);
+    process.exitCode = code;
+  });
 }

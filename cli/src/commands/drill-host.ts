@@ -1,28 +1,18 @@
-import { type Context, isMultiHost, withControl } from "@flotilla/cluster-client/context.ts";
-import { UsageError } from "@flotilla/cluster-client/errors.ts";
-import { checkLearnerContext } from "@flotilla/cluster-client/learner-context.ts";
+import type { Context } from "@flotilla/cluster-client/context.ts";
+import type { RunnerCommand } from "@flotilla/exercise-runner/drills";
 import { drillCommands, drillSubcommand, seedOption } from "@flotilla/portable-commands";
 import { count, DISCARD_HELP } from "@flotilla/portable-commands/common.ts";
 import { type Command, Option, type OptionValues } from "commander";
-import { spawnRunner } from "../spawn-runner.ts";
+import { EXIT_POLICIES, runAndExit } from "../run-and-exit.ts";
 
-/**
- * Adds `flotilla drill` for real clusters. Its subcommands delegate to the drill runner, a separate
- * binary.
- */
+/** Adds `flotilla drill` for real clusters. */
 export function hostDrillCommands(program: Command, context: Context): void {
-  const run = <Request extends { action: string }>(command: Request, options: OptionValues) =>
-    withControl(context, options, async ({ settings }) => {
-      if (isMultiHost(settings)) {
-        throw new UsageError(
-          "drills need a cluster created by `flotilla up`: specify one with --name",
-        );
-      }
-      checkLearnerContext(context, settings, command.action);
-      process.exitCode = await spawnRunner(context, "drill-runner", options, {
-        command: JSON.stringify(command),
-      });
-    });
+  const run = async (command: RunnerCommand, options: OptionValues) => {
+    const { runDrill } = await import("@flotilla/exercise-runner/drills");
+    await runAndExit(context, EXIT_POLICIES.exercise, (context) =>
+      runDrill(context, { ...options, command }),
+    );
+  };
   const drill = drillCommands(program, run);
 
   drillSubcommand(drill, "follow", "For integrations: run drills over JSON Lines").action(

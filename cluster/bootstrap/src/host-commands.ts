@@ -8,6 +8,26 @@ import { printImages, saveImages } from "./image-archive.ts";
 import { hostLayout } from "./layout.ts";
 import { printPodNetwork } from "./pod-network.ts";
 import { renewCertificates } from "./renew-certificates.ts";
+import { runCommand } from "./run-command.ts";
+import { createCommandDeps } from "./system-deps.ts";
+
+interface HostSettings {
+  /** The command that the user typed. */
+  command: string;
+  /** The directory with the bundles. */
+  dist: string;
+  /** The value of PATH. */
+  path: string;
+}
+
+/** Runs a command such as `flotilla init`, and resolves to its exit code. */
+export function runHostCommand(
+  { command, dist, path }: HostSettings,
+  argv: readonly string[],
+): Promise<number> {
+  const deps = { ...createCommandDeps(command), dist, path: `${path}:/usr/sbin:/sbin` };
+  return runCommand(hostCommands(deps), argv, deps.terminal);
+}
 
 /** The commands that turn hosts into nodes of a cluster. */
 export function hostCommands(hostDeps: HostDeps): Command {

@@ -24,7 +24,7 @@ const GRACE_MS = 5_000;
 const hasSystemd = (): boolean => existsSync("/run/systemd/system");
 const command = (layout: HostLayout): string[] => {
   const { node, dist } = hostInstall(layout);
-  return [node, "--max-old-space-size=256", join(dist, "bootstrap.mjs"), "run"];
+  return [node, "--max-old-space-size=256", join(dist, "bootstrap.mjs")];
 };
 
 /** With KillMode=process, pods keep running while the unit restarts. */

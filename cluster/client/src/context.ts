@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import type { BaseDeps } from "@flotilla/process";
 import { realPath } from "@flotilla/process/real-path.ts";
 import { requireNodeFormat } from "@flotilla/process/state-format.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
@@ -17,8 +18,10 @@ import {
 } from "./settings.ts";
 
 /** The environment of commands on the host. */
-export interface Context extends CommandContext {
+export interface Context extends CommandContext, BaseDeps {
   hostEnv: HostEnvironment;
+  /** Interrupts a check, an experiment, a lab or a drill, as Ctrl-C does. */
+  signal: AbortSignal;
 }
 
 export interface Session extends CommandSession {

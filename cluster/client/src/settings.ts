@@ -4,7 +4,7 @@ import { realPath } from "@flotilla/process/real-path.ts";
 import { UsageError } from "./errors.ts";
 import { clustersIn, DEFAULT_NAME, defaultCluster } from "./select-cluster.ts";
 
-/** Settings from the process's environment. `main.ts` reads them. */
+/** Settings from the process's environment. */
 export interface HostEnvironment {
   home: string;
   /** Value of FLOTILLA_HOME. */
@@ -22,10 +22,15 @@ export interface HostEnvironment {
   path: string;
   /** Variables that set flags of flotillad, such as FLOTILLAD_BIND_ADDRESS. */
   daemonFlags?: Record<string, string>;
+  /** All environment variables, which the scripts of labs and experiments inherit. */
+  variables: Record<string, string>;
   /** The directory with the bundles. */
   dist: string;
   /** Whether the user has forbidden the installation of missing system packages. */
   noInstall?: boolean;
+  /** Whether stdin and stdout are a terminal, so that a command can prompt the user. */
+  isInteractive?: boolean;
+  /** Whether stderr is a terminal. */
   isTerminal: boolean;
   /** Asks the user a question that is answered with yes or no. Undefined without a terminal. */
   confirm?: (question: string) => Promise<boolean>;

@@ -1,8 +1,6 @@
 import { FLOTILLA_VERSION, findBug } from "@flotilla/base";
 import type { CommandContext } from "@flotilla/cluster-client/command-context.ts";
-import { ControlError } from "@flotilla/cluster-client/control.ts";
-import { UsageError } from "@flotilla/cluster-client/errors.ts";
-import { InvalidFaultError } from "@flotilla/faults";
+import type { ControlError } from "@flotilla/cluster-client/control.ts";
 import { Command, CommanderError } from "commander";
 
 /** Exit codes: 0 for success, 1 for a failure, 2 for a usage error. */
@@ -63,10 +61,11 @@ export async function runCommands(
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     if (findBug(error)) throw error;
     context.printErr(`flotilla: ${(error as Error).message}\n`);
-    return error instanceof UsageError ||
-      error instanceof InvalidFaultError ||
-      (error instanceof ControlError && error.usage)
-      ? EXIT.usage
-      : EXIT.failed;
+    return isUsageError(error as Error) ? EXIT.usage : EXIT.failed;
   }
+}
+
+/** A lazily imported command has its own copies of the error classes, so `instanceof` won't do. */
+function isUsageError({ name, usage }: Partial<ControlError>): boolean {
+  return name === "UsageError" || name === "InvalidFaultError" || usage === true;
 }

@@ -35,8 +35,10 @@ export const BUG_MESSAGE = "this is a bug in Flotilla";
  * quotes. A quoted SyntaxError is no bug, because it says what is wrong with a file's JSON.
  */
 export function findBug(error: unknown): Error | undefined {
-  if (error instanceof InvariantError || isProgrammingError(error)) return error;
+  if (isProgrammingError(error)) return error;
   if (!(error instanceof Error)) return undefined;
+  // The error may come from another bundle, which has its own copy of the class.
+  if (error.name === "InvariantError") return error;
 
   const bug = findBug(error.cause);
   if (!bug || bug instanceof SyntaxError) return undefined;

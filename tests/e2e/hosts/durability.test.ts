@@ -151,7 +151,7 @@ describe("acknowledged writes in a multi-host cluster", {
       await expire(paris, name);
     }
     await paris.sh(
-      "nohup /var/lib/flotilla/install/bin/node /var/lib/flotilla/install/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",
+      "nohup /var/lib/flotilla/install/bin/node /var/lib/flotilla/install/dist/bootstrap.mjs >/dev/null 2>&1 </dev/null &",
     );
     const advice = await eventually("the host says what to do", async () => {
       const { stdout, stderr } = await paris.flotilla("certs", "check-expiration");

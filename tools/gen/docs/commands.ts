@@ -85,6 +85,7 @@ export function commandSections(): string {
   const hostEnv = {
     home: "~",
     proxies,
+    variables: {},
     path: "",
     dist: "",
     isTerminal: false,

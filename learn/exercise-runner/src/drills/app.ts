@@ -1,10 +1,10 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { findBug } from "@flotilla/base";
+import { findBug, raceAbort } from "@flotilla/base";
+import type { Context } from "@flotilla/cluster-client/context.ts";
 import type { DrillCommand, DrillUpdate } from "@flotilla/exercises/drills";
-import type { BaseDeps, Component } from "@flotilla/process";
 import { describeError } from "@flotilla/process/terminal.ts";
-import type { HostConfig } from "../labs/index.ts";
+import { buildHostConfig, checkLearnerCluster, type LearnerOptions } from "../labs/index.ts";
 import type { DrillEnvironment } from "./drill/environment.ts";
 import { type ProofOptions, prove, type TrialResult, trialText } from "./drill/proof.ts";
 import { DrillError, describeProblem } from "./errors.ts";
@@ -18,19 +18,22 @@ export type RunnerCommand =
   | { action: "follow" }
   | ({ action: "test" } & ProofOptions);
 
-export interface DrillRunnerDeps extends BaseDeps, Pick<Terminal, "print" | "printErr"> {
-  input: Readable;
-  exit: (code: number) => void;
+export interface DrillOptions extends LearnerOptions {
+  command: RunnerCommand;
 }
 
-/** Runs one subcommand of `flotilla drill`, and exits with its code. */
-export async function createDrillRunner(
-  deps: DrillRunnerDeps,
-  config: HostConfig,
-  command: RunnerCommand,
-): Promise<Component> {
-  const { print, printErr, input, exit } = deps;
-  const env = new HostDrillEnvironment(deps, config);
+/**
+ * Runs one subcommand of `flotilla drill`, and resolves to its exit code.
+ * @throws NoClusterError or UsageError if it can't begin
+ */
+export async function runDrill(context: Context, options: DrillOptions): Promise<number> {
+  const { hostEnv, clock, random, log, print, printErr, signal } = context;
+  const { command } = options;
+  await checkLearnerCluster(context, options, "drills", command.action);
+  if (signal.aborted) return 1;
+
+  const config = buildHostConfig(hostEnv, options);
+  const env = new HostDrillEnvironment({ clock, random, log }, config);
   const terminal: Terminal = {
     print,
     printErr,
@@ -40,31 +43,27 @@ export async function createDrillRunner(
   };
 
   const run = async (): Promise<number> => {
-    if (command.action === "follow") return follow(env, input, terminal);
+    if (command.action === "follow") return follow(env, process.stdin, terminal);
     return command.action === "test"
       ? test(env, command, terminal)
       : runDrillCommand(env, command, terminal);
   };
 
-  void run()
-    .catch((error) => {
+  try {
+    // Every command can be abandoned: the active drill always has what it takes to reset or stop
+    // it. An abandoned command keeps its connections, so that it doesn't act on their errors.
+    return await raceAbort(
+      signal,
+      run().finally(() => env.close()),
+    );
+  } catch (error) {
+    if (!signal.aborted) {
       printError(env, findBug(error) ? new Error(describeError(error)) : error, terminal);
-      return 1;
-    })
-    .finally(() => env.close())
-    .then(exit);
-
-  return {
-    reportsShutdown: true,
-    // Every command can be interrupted: the active drill always has what it takes to reset or stop
-    // it.
-    async stop() {
-      if (env.active()?.phase === "preparing") {
-        printError(env, new DrillError((messages) => messages.incomplete), terminal);
-      }
-      exit(1);
-    },
-  };
+    } else if (env.active()?.phase === "preparing") {
+      printError(env, new DrillError((messages) => messages.incomplete), terminal);
+    }
+    return 1;
+  }
 }
 
 /** Reads commands from stdin and writes updates to stdout, both as JSON lines, until EOF. */

@@ -1,50 +1,70 @@
-import type { Readable } from "node:stream";
 import { findBug } from "@flotilla/base";
-import type { BaseDeps, Component } from "@flotilla/process";
+import { containerCommands } from "@flotilla/cluster-client/container-hints.ts";
+import type { Context } from "@flotilla/cluster-client/context.ts";
 import { describeError } from "@flotilla/process/terminal.ts";
 import { COMMANDS } from "./commands/index.ts";
-import type { LabRunnerConfig } from "./config.ts";
+import { buildHostConfig, type LabRunnerConfig, type LearnerOptions } from "./config.ts";
 import { LabError } from "./errors.ts";
 import { HostLabEnvironment } from "./host/host-environment.ts";
+import { checkLearnerCluster } from "./host/learner-cluster.ts";
 import { Screen } from "./screen/screen.ts";
 
-export interface LabRunnerDeps extends BaseDeps {
-  print: (text: string) => void;
-  printErr: (text: string) => void;
-  input: Readable;
-  exit: (code: number) => void;
+export interface LabOptions extends LearnerOptions {
+  subcommand: keyof typeof COMMANDS;
+  /** The subcommand's arguments, such as the lab to start. */
+  args?: string[];
+  /** Whether `check` keeps watching until the lab is complete. */
+  watch?: boolean;
+  /** The file that `results` writes. */
+  file?: string;
+  /** How many seconds a step of `test` may take after its solution. */
+  timeout?: number;
 }
 
-/** Runs one subcommand of `flotilla lab`, and exits with its code. */
-export async function createLabRunner(
-  deps: LabRunnerDeps,
-  config: LabRunnerConfig,
-): Promise<Component> {
-  const { print, printErr, input, exit } = deps;
-  const stopped = new AbortController();
-  const screen = new Screen(config, print);
-  const labEnv = new HostLabEnvironment(deps, config);
-  const command = COMMANDS[config.command];
-  if (!command) throw new Error(`there is no command "${config.command}"`);
+const DEFAULT_TIMEOUT_SECONDS = 60;
+/** These subcommands work without a cluster. */
+const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify"];
 
-  // A command may also throw before it returns a promise.
-  const run = async () => command({ labEnv, screen, input, signal: stopped.signal });
-  const running = run().finally(() => labEnv.close());
-  running.then(exit, (error) => {
+/**
+ * Runs one subcommand of `flotilla lab`, and resolves to its exit code.
+ * @throws NoClusterError or UsageError if it can't begin
+ */
+export async function runLab(context: Context, options: LabOptions): Promise<number> {
+  const { hostEnv, clock, random, log, print, printErr, signal } = context;
+  const { subcommand, args = [], watch = false, file = "" } = options;
+
+  const hints = containerCommands(hostEnv, "");
+  if (subcommand === "start" && hints) {
+    printErr(
+      `In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${hints.shell}\n\n`,
+    );
+  }
+  if (!OFFLINE.includes(subcommand)) {
+    await checkLearnerCluster(context, options, "labs", subcommand);
+  }
+  if (signal.aborted) return 1;
+
+  const limitMs = (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000;
+  const config: LabRunnerConfig = {
+    ...buildHostConfig(hostEnv, options),
+    args,
+    watch,
+    file,
+    limitMs,
+  };
+  const screen = new Screen(config, print);
+  const labEnv = new HostLabEnvironment({ clock, random, log }, config);
+  try {
+    return await COMMANDS[subcommand]({ labEnv, screen, input: process.stdin, signal });
+  } catch (error) {
     if (findBug(error)) {
       printErr(`flotilla: ${describeError(error)}\n`);
     } else {
       const message = LabError.messageOf(error, config.language);
       new Screen(config, printErr).printMarkdown(`flotilla: ${message}`);
     }
-    exit(1);
-  });
-
-  return {
-    reportsShutdown: true,
-    async stop() {
-      stopped.abort();
-      await running.catch(() => {}); // reported above
-    },
-  };
+    return 1;
+  } finally {
+    labEnv.close();
+  }
 }

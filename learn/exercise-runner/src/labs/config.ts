@@ -1,6 +1,18 @@
 import { dirname, join } from "node:path";
+import { contextFiles, getAdminKubeconfig } from "@flotilla/cluster-client/context-files.ts";
+import { resolveLanguage } from "@flotilla/cluster-client/language.ts";
+import {
+  type CommonOptions,
+  type HostEnvironment,
+  readSettings,
+} from "@flotilla/cluster-client/settings.ts";
 import type { Language } from "@flotilla/exercises/labs";
-import type { FlagSpecs, Flags } from "@flotilla/process";
+
+/** The options that all subcommands of `flotilla lab` and `flotilla drill` have. */
+export interface LearnerOptions extends CommonOptions {
+  student?: string;
+  language?: string;
+}
 
 /** What the lab runner and the drill runner need to know about the cluster and the learner. */
 export interface HostConfig {
@@ -25,7 +37,7 @@ export interface HostConfig {
   program: string;
   /** `program` with the flags that select this cluster, such as `./flotilla --name test`. */
   clusterProgram: string;
-  /** The argv that runs the flotilla CLI from any directory. */
+  /** The argv with which a lab's shell scripts run the flotilla CLI from any directory. */
   flotilla: string[];
   json: boolean;
   /** Whether stdin and stdout are a TTY. */
@@ -35,8 +47,7 @@ export interface HostConfig {
 }
 
 export interface LabRunnerConfig extends HostConfig {
-  /** The subcommand of `flotilla lab`, and its arguments. */
-  command: string;
+  /** The arguments of a subcommand of `flotilla lab`. */
   args: string[];
   /** `check`: keep watching until the lab is complete. `results`: the output file. */
   watch: boolean;
@@ -45,50 +56,31 @@ export interface LabRunnerConfig extends HostConfig {
   limitMs: number;
 }
 
-export const HOST_FLAGS = {
-  language: { type: "string", default: "en", help: "en or es" },
-  student: { type: "string", default: "", help: "the learner's name" },
-  labs: { type: "string", help: "the labs directory (default: next to the bundles)" },
-  "state-dir": { type: "string", default: "", help: "the cluster's state directory" },
-  "cluster-name": { type: "string", default: "flotilla", help: "the cluster's name" },
-  kubeconfigs: {
-    type: "string",
-    default: "[]",
-    help: "the kubeconfigs that may have the cluster's context, as a JSON list",
-  },
-  program: {
-    type: "string",
-    default: "flotilla",
-    help: "the command line as the learner types it",
-  },
-  "selection-flags": {
-    type: "string",
-    default: "",
-    help: "the flags that printed commands need in order to select the cluster",
-  },
-  json: { type: "bool", default: false, help: "print JSON" },
-} as const satisfies FlagSpecs;
+/** @throws UsageError if an option is invalid */
+export function buildHostConfig(hostEnv: HostEnvironment, options: LearnerOptions): HostConfig {
+  const { dist, command } = hostEnv;
+  const settings = readSettings(options, hostEnv);
+  // The dashboard's terminals use the last file.
+  const kubeconfigs = [
+    settings.kubeconfigFiles.join(":"),
+    ...contextFiles(settings),
+    getAdminKubeconfig(settings),
+  ];
 
-/** @param dist the directory of the running bundle */
-export const buildHostConfig = (
-  flags: Flags<typeof HOST_FLAGS>,
-  dist: string,
-  { env, execPath, stdin, stdout }: Pick<NodeJS.Process, "env" | "execPath" | "stdin" | "stdout">,
-): HostConfig => ({
-  language: flags.language === "es" ? "es" : "en",
-  student: flags.student,
-  labs: flags.labs ?? join(dist, "../learn/labs"),
-  dist,
-  home: dirname(flags["state-dir"]),
-  stateDir: flags["state-dir"],
-  cluster: flags["cluster-name"],
-  kubeconfigs: JSON.parse(flags.kubeconfigs) as string[],
-  program: flags.program,
-  clusterProgram: `${flags.program} ${flags["selection-flags"]}`.trimEnd(),
-  flotilla: [execPath, join(dist, "cli.mjs")],
-  json: flags.json,
-  terminal: stdin.isTTY === true && stdout.isTTY === true,
-  env: Object.fromEntries(
-    Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
-  ),
-});
+  return {
+    language: resolveLanguage(options.language, hostEnv.locale),
+    student: options.student ?? "",
+    labs: join(dist, "../learn/labs"),
+    dist,
+    home: dirname(settings.stateDir),
+    stateDir: settings.stateDir,
+    cluster: settings.name,
+    kubeconfigs: [...new Set(kubeconfigs)],
+    program: command,
+    clusterProgram: [command, ...settings.selectionFlags].join(" "),
+    flotilla: [process.execPath, join(dist, "cli.mjs")],
+    json: settings.output === "json",
+    terminal: hostEnv.isInteractive === true,
+    env: hostEnv.variables,
+  };
+}

@@ -1,3 +1,3 @@
-export { createLabRunner, type LabRunnerDeps } from "./app.ts";
-export { buildHostConfig, HOST_FLAGS, type HostConfig, type LabRunnerConfig } from "./config.ts";
+export { buildHostConfig, type HostConfig, type LearnerOptions } from "./config.ts";
 export { HostLabEnvironment } from "./host/host-environment.ts";
+export { checkLearnerCluster } from "./host/learner-cluster.ts";

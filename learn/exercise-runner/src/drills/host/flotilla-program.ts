@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { Readable } from "node:stream";
 import { type Clock, hasLength } from "@flotilla/base";
 import { execOnNode } from "@flotilla/node-agent/exec-client.ts";
@@ -9,16 +8,14 @@ import type { HostConfig } from "../../labs/index.ts";
 
 const TIMEOUT_MS = 30_000;
 
-/**
- * The `flotilla` command of scripts. It runs the CLI for this cluster, except for `ssh`, which is
- * too frequent to start a process for.
- */
+/** The `flotilla` command of a drill's scripts, which only has `ssh`. */
 export const flotillaProgram = (clock: Clock, control: Channel, config: HostConfig): Program => ({
   names: ["flotilla"],
   async run(process) {
     const [subcommand, node, ...words] = process.args;
     if (subcommand !== "ssh" || node === undefined || words.length === 0) {
-      return runCli(process, config);
+      process.errors.write("flotilla: a drill's scripts can only run: flotilla ssh NODE SCRIPT\n");
+      return 2;
     }
     const { agentSocket } = await control.call(
       ControlService.nodeShell,
@@ -46,22 +43,4 @@ async function* readInput({ input }: Process): AsyncGenerator<Buffer> {
   for (let text = await input.read(); text !== undefined; text = await input.read()) {
     yield Buffer.from(text);
   }
-}
-
-function runCli(
-  { args, output, errors, signal }: Process,
-  { flotilla, cluster, home, env }: HostConfig,
-): Promise<number> {
-  const [program = "", ...argv] = [...flotilla, "--name", cluster, ...args];
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, argv, {
-      env: { ...env, FLOTILLA_HOME: home },
-      signal,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    child.stdout.setEncoding("utf8").on("data", (text) => output.write(text));
-    child.stderr.setEncoding("utf8").on("data", (text) => errors.write(text));
-    child.on("error", reject);
-    child.on("close", (code) => resolve(code ?? 1));
-  });
 }

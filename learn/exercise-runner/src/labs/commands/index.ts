@@ -6,7 +6,7 @@ import { results, verify } from "./results.ts";
 import { test } from "./test.ts";
 
 /** The subcommands of `flotilla lab`. */
-export const COMMANDS: Record<string, Command> = {
+export const COMMANDS = {
   ls,
   start,
   check,
@@ -18,4 +18,4 @@ export const COMMANDS: Record<string, Command> = {
   results,
   verify,
   test,
-};
+} satisfies Record<string, Command>;
