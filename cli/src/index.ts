@@ -1,1 +1,8 @@
-export * from "./program.ts";
+// The functions behind the commands, for tests. Each takes a context, and the command's arguments
+// and flags as one object. None handles signals or exits the process.
+export { compareReports, runExperiments, showReports } from "@flotilla/chaos-runner/commands";
+export { check, createExperiment, explore } from "@flotilla/check";
+export { runDrill } from "@flotilla/exercise-runner/drills";
+export { runLab } from "@flotilla/exercise-runner/labs";
+export { createContext } from "./create-context.ts";
+export { readHostEnvironment } from "./host-environment.ts";

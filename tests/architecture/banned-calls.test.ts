@@ -14,7 +14,7 @@ const EXEMPT_WORKSPACES = ["packages/process"];
  */
 const EXEMPT_FILES = [
   /^packages\/rpc\/src\/hot-path\.ts$/,
-  /\/src\/((etcdctl|crictl|kubectl|envtest|host|cni|relay|watchdog|chaos)\/)?main\.ts$/,
+  /\/src\/((etcdctl|crictl|kubectl|envtest|host|cni|relay|watchdog)\/)?main\.ts$/,
   /^learn\/dashboard\/src\/browser\.ts$/,
   /\/images\/bootcamp-source\.ts$/,
 ];

@@ -14,7 +14,7 @@ function resolveImport(importer: string, specifier: string): string {
   return relative(ROOT, fileURLToPath(import.meta.resolve(specifier)));
 }
 
-test("only the programs that run experiments, labs and drills load zod when they start", () => {
+test("only the chaos controller and the playground load zod when they start", () => {
   const edges = sources()
     .filter(({ isTest }) => !isTest)
     .flatMap(({ path, text }) =>
@@ -36,7 +36,7 @@ test("only the programs that run experiments, labs and drills load zod when they
   const programs = [...chains.keys()].filter((path) => path.endsWith("/main.ts")).sort();
   assert.deepEqual(
     programs,
-    ["chaos/check/src/chaos/main.ts", "chaos/check/src/main.ts", "learn/playground/src/main.ts"],
+    ["chaos/controller/src/main.ts", "learn/playground/src/main.ts"],
     programs.map((path) => chains.get(path)).join("\n"),
   );
 });

@@ -121,6 +121,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "workload-clients",
   ],
   "chaos/runner": [
+    "cluster-client",
     "api",
     "base",
     "chaos-experiment",
@@ -148,7 +149,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "chaos/check": [
     "api",
     "base",
-    "chaos-controller",
+
     "chaos-experiment",
     "chaos-runner",
     "client",
@@ -257,6 +258,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "cluster/portable-commands": ["base", "cluster-client", "faults", "recording", "rpc"],
   "cluster/tools": ["api", "base", "client", "cri", "kubectl", "process", "rpc"],
   cli: [
+    "chaos-runner",
+    "check",
     "bootstrap",
     "exercise-runner",
     "api",

@@ -49,8 +49,7 @@ const PROGRAMS = {
   bootstrap: "cluster/bootstrap/src/main.ts",
   overlay: "cluster/overlay/src/main.ts",
 
-  chaos: "chaos/check/src/chaos/main.ts",
-  check: "chaos/check/src/main.ts",
+  chaos: "chaos/controller/src/main.ts",
   workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   faultfs: "chaos/fault-agent/src/faultfs/main.ts",
@@ -70,6 +69,8 @@ const PROGRAMS = {
  */
 const COMMAND_BUNDLES = {
   "cli-bootstrap": "@flotilla/bootstrap/host-commands.ts",
+  "cli-chaos": "@flotilla/chaos-runner/commands",
+  "cli-check": "@flotilla/check",
   "cli-lab": "@flotilla/exercise-runner/labs",
   "cli-drill": "@flotilla/exercise-runner/drills",
 };

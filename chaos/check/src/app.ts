@@ -2,6 +2,7 @@ import { basename, resolve } from "node:path";
 import { isApiError, type KubeObject } from "@flotilla/api";
 import { assert, errorMessage, raceAbort, retry, rfc3339, withTimeout } from "@flotilla/base";
 import {
+  type ClusterAccess,
   type ClusterConnection,
   connectCluster,
   describeBlockedEgress,
@@ -12,24 +13,17 @@ import {
 } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
-import type {
-  CheckCluster,
-  CheckOptions,
-  ClusterFiles,
-  ClusterRequest,
-} from "@flotilla/cluster-client/check-options.ts";
 import type { Install } from "@flotilla/cluster-spec";
 import type { Environment } from "@flotilla/kubectl";
 import type { BaseDeps } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
-import { describeError } from "@flotilla/process/terminal.ts";
 import { type CheckDeps, runCheck } from "./check.ts";
 import { describeObject } from "./copies/relocate.ts";
 import { readConfig } from "./input/config.ts";
 import { assignNamespaces, readManifests } from "./input/manifests.ts";
 import { readNamespace } from "./input/namespace.ts";
-import { listImages, readPrerequisites } from "./input/references.ts";
+import { readPrerequisites } from "./input/references.ts";
 import { SCENARIO_TYPES } from "./model/scenario.ts";
 import { writeCheckReport } from "./report/files.ts";
 import { toJson } from "./report/machine-readable.ts";
@@ -42,6 +36,31 @@ const SOURCE_TIMEOUT_MS = 5000;
 /** How long to wait for a CustomResourceDefinition to be served. */
 const DISCOVERY_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
 
+/** The temporary cluster in which the check runs. */
+interface CheckCluster extends ClusterAccess {
+  /** The directory in which running experiments are listed. */
+  running: string;
+}
+
+/** The options of a check, with their defaults and with the paths of the user's cluster. */
+export interface CheckRequest {
+  /** The manifests. Without them, `namespace` is read from `source`. */
+  path: string | undefined;
+  namespace: string | undefined;
+  /** The user's cluster, if there is one. It is only read. */
+  source: ClusterAccess | undefined;
+  helmArgs: string[];
+  configFile: string | undefined;
+  requests: string[];
+  scenarios: string[];
+  maxLanes: number;
+  provesFixes: boolean;
+  timeoutMs: number;
+  /** The directory in which that of the report is created. */
+  reports: string;
+  isJson: boolean;
+}
+
 export interface AppDeps extends BaseDeps {
   /** Prints the report. */
   print: (text: string) => void;
@@ -49,14 +68,12 @@ export interface AppDeps extends BaseDeps {
   printErr: (text: string) => void;
   /** The environment of the built-in kubectl, which reads the manifests. */
   kubectl: Environment;
-  /** Resolves when the CLI has created the temporary cluster. */
-  requestCluster: (request: ClusterRequest) => Promise<CheckCluster>;
   install: Install;
   signal: AbortSignal;
 }
 
 /** Names the application after its directory, file or namespace. */
-function chooseName({ path, namespace = "" }: CheckOptions): string {
+function chooseName({ path, namespace = "" }: CheckRequest): string {
   const stem = path
     ? basename(resolve(path)).replace(/(-[\d.]+)?\.(ya?ml|json|tgz)$/, "")
     : namespace;
@@ -68,7 +85,7 @@ function chooseName({ path, namespace = "" }: CheckOptions): string {
 }
 
 /** Reads the files, and what the check needs of the user's cluster. */
-async function readInput(options: CheckOptions, deps: AppDeps) {
+export async function readInput(options: CheckRequest, deps: AppDeps) {
   const { path, namespace = "default", configFile, helmArgs, source } = options;
   const name = chooseName(options);
   const file = configFile ? { name: configFile, text: readUserText(configFile) } : undefined;
@@ -123,7 +140,7 @@ async function readApplication(
 
 /** This is the check's only connection to the user's cluster. */
 async function readSource(
-  source: ClusterFiles,
+  source: ClusterAccess,
   { clock }: AppDeps,
   readObjects: (api: ApiClient, kinds: ServedKind[]) => Promise<KubeObject[]>,
 ) {
@@ -163,8 +180,9 @@ async function createPrerequisites(
   });
 }
 
-async function checkOnCluster(
-  options: CheckOptions,
+/** Runs the check in a temporary cluster, writes its report, and resolves to the exit code. */
+export async function checkOnCluster(
+  options: CheckRequest,
   access: CheckCluster,
   { objects: written, prerequisites, ...input }: Awaited<ReturnType<typeof readInput>>,
   deps: AppDeps,
@@ -210,17 +228,5 @@ async function checkOnCluster(
   } finally {
     unregister();
     cluster.close();
-  }
-}
-
-/** Runs `flotilla check`, and resolves to its exit code. */
-export async function checkApplication(options: CheckOptions, deps: AppDeps): Promise<number> {
-  try {
-    const input = await readInput(options, deps);
-    const cluster = await deps.requestCluster({ images: listImages(input.objects) });
-    return await checkOnCluster(options, cluster, input, deps);
-  } catch (error) {
-    deps.printErr(`ABORTED: ${deps.signal.aborted ? "interrupted" : describeError(error)}\n`);
-    return EXIT_CODES.aborted;
   }
 }

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { connectCluster, createChaos } from "./app.ts";
+import { connectCluster, runFiles } from "./app.ts";
 
 const KUBECONFIG = `
 current-context: a
@@ -25,7 +25,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   writeFileSync(join(dir, "kubeconfig"), KUBECONFIG);
 
   const clock = new FakeClock();
-  const codes: number[] = [];
+  const interrupted = new AbortController();
   let printed = "";
   const print = (text: string) => {
     printed += text;
@@ -35,7 +35,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
     random: seededRandom(1),
     log: silentLogger,
     print,
-    exit: (code: number) => void codes.push(code),
+    signal: interrupted.signal,
   };
 
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
@@ -51,17 +51,17 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
     env: {},
     install: { node: "", dist: "", path: "" },
   };
-  const component = await createChaos(deps, { files, ...access, ...more });
+  const exitCode = runFiles(deps, { files, ...access, ...more });
   await connected;
 
-  const stopped = component.stop();
+  interrupted.abort();
+  await clock.advanceAsync(0);
   assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
   assert.equal(readFileSync(join(dir, "last.log"), "utf8"), printed);
 
   await clock.advanceAsync(9000);
-  await stopped;
+  assert.equal(await exitCode, 3);
   assert.match(printed, /No report was written because the cluster did not respond/);
-  assert.deepEqual(codes, [3]);
 
   for (const socket of sockets) socket.destroy();
   silent.close();

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Clock, rfc3339, sleep } from "@flotilla/base";
+import { type Clock, raceAbort, rfc3339, untilAborted, withTimeout } from "@flotilla/base";
 import { filesIn, readExperiment } from "@flotilla/chaos-experiment";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
@@ -8,7 +8,7 @@ import { restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Install } from "@flotilla/cluster-spec";
-import type { BaseDeps, Component } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import { describeError } from "@flotilla/process/terminal.ts";
@@ -56,15 +56,13 @@ export interface ChaosConfig extends ClusterAccess {
 const LOG_TIMEOUT_MS = 10_000;
 /** The kubelet's default `containerLogMaxSize`. A log can grow far beyond it between rotations. */
 const MAX_LOG_BYTES = 10 * 1024 * 1024;
-/**
- * How long to wait for an interrupted run. It is below the ten-second shutdown timeout, after which
- * the process would exit with the code for a failure.
- */
+/** How long an interrupted experiment may take to finish. The CLI exits after ten seconds. */
 const STOP_TIMEOUT_MS = 9000;
 
 export interface ChaosDeps extends BaseDeps, Pick<ConsentDeps, "prompt"> {
   print: (text: string) => void;
-  exit: (code: number) => void;
+  /** Aborts when the user interrupts the command. */
+  signal: AbortSignal;
 }
 
 const readFile = (path: string) => readFileSync(path, "utf8");
@@ -172,11 +170,11 @@ export interface ClusterConnection {
 }
 
 /**
- * Runs experiments one after another, writes their reports, and exits with the code of the worst
- * verdict.
+ * Runs experiments one after another, writes their reports, and resolves to the exit code of the
+ * worst verdict.
  */
-export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise<Component> {
-  const { clock } = deps;
+export async function runFiles(deps: ChaosDeps, config: ChaosConfig): Promise<number> {
+  const { clock, signal } = deps;
   const print = lastLog(config.running, deps.print);
   const showInDashboard = lastView(config.running, deps.log);
   const undo = new UndoSnapshot(config.undo, print);
@@ -186,7 +184,7 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
     { ...config.env, KUBECONFIG: config.kubeconfig },
     undo,
   );
-  const run = async (signal: AbortSignal) => {
+  const run = async () => {
     // Parse all files first, so that an error in the last one doesn't surface after half an hour.
     const files = config.files.flatMap(filesIn);
     const experiments = files.map((file) => {
@@ -237,41 +235,32 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
     }
     if (verdicts.length > 1) print(`\nAll experiments:\n${verdicts.join("")}`);
     undo.printSummary();
-    cluster.close();
     return code;
   };
-  return untilInterrupted({ ...deps, print }, run);
+  return untilInterrupted({ ...deps, print }, run).finally(cluster.close);
 }
 
 /**
- * Starts `run`, and exits with the code that it resolves to. Stopping the component aborts its
- * signal.
+ * Resolves to the exit code of `run`, and prints its error if it fails. After an interruption, it
+ * waits for at most `STOP_TIMEOUT_MS`.
  */
-export function untilInterrupted(
-  deps: ChaosDeps,
-  run: (signal: AbortSignal) => Promise<number>,
-): Component {
-  const { clock, print } = deps;
-  const stopped = new AbortController();
-  const running = run(stopped.signal);
-  running.then(deps.exit, (error) => {
+export async function untilInterrupted(
+  { clock, print, signal }: ChaosDeps,
+  run: () => Promise<number>,
+): Promise<number> {
+  const running = run().catch((error) => {
     print(`${describeError(error)}\n`);
-    deps.exit(EXIT_CODES.aborted);
+    return EXIT_CODES.aborted;
   });
-  return {
-    reportsShutdown: true,
-    async stop() {
-      // The leading newline terminates the line on which the terminal echoed ^C.
-      print("\nInterrupted: healing the injected faults before exiting.\n");
-      stopped.abort();
-      const timedOut = sleep(clock, STOP_TIMEOUT_MS).then(() => {
-        print(
-          "No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n",
-        );
-        deps.exit(EXIT_CODES.aborted);
-      });
-      // An error of `running` is printed above.
-      await Promise.race([Promise.allSettled([running]), timedOut]);
-    },
-  };
+  await Promise.race([running, untilAborted(signal)]);
+  if (!signal.aborted) return running;
+
+  // The leading newline terminates the line on which the terminal echoed ^C.
+  print("\nInterrupted: healing the injected faults before exiting.\n");
+  return withTimeout(clock, STOP_TIMEOUT_MS, (timeout) => raceAbort(timeout, running)).catch(() => {
+    print(
+      "No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n",
+    );
+    return EXIT_CODES.aborted;
+  });
 }

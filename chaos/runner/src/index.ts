@@ -5,7 +5,7 @@ export {
   type ClusterConnection,
   connectApi,
   connectCluster,
-  createChaos,
+  runFiles,
   untilInterrupted,
 } from "./app.ts";
 export { requireConsent } from "./consent.ts";
@@ -14,13 +14,10 @@ export { EXIT_CODES, type Impact, type Problem, type Verdict } from "./measure/v
 export { findServedKind, formatApiVersion } from "./operations/kinds.ts";
 export { findRolloutProblem } from "./operations/rollout.ts";
 export { describeBlockedEgress } from "./report/blocked-egress.ts";
-export { compare } from "./report/compare.ts";
-export { comparePage } from "./report/compare-page.ts";
 export { fidelity, findCaveat } from "./report/conditions.ts";
 export { formatCount } from "./report/count.ts";
-export { readReport, readReports, writeReport } from "./report/files.ts";
+export { writeReport } from "./report/files.ts";
 export { logsHtml } from "./report/logs.ts";
-export { listReports, summarizeReport, trend } from "./report/overview.ts";
 export { timeline } from "./report/timeline.ts";
 export { escapeXml } from "./report/writers/escape.ts";
 export { nameReport, writeFormats, writeReportFile } from "./report/writers/files.ts";

@@ -1,19 +1,16 @@
-import { spawn } from "node:child_process";
-import { existsSync, readFileSync, readlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Deployments } from "@flotilla/api";
-import { parseDuration, table, unlessErrorCode } from "@flotilla/base";
+import { parseDuration, table } from "@flotilla/base";
+import type { RunOptions } from "@flotilla/chaos-runner/commands";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
-import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
-import { type Context, isMultiHost, withControl } from "@flotilla/cluster-client/context.ts";
-import { checkUnlocked } from "@flotilla/cluster-client/drill-lock.ts";
-import { UsageError } from "@flotilla/cluster-client/errors.ts";
+import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
+import { getAdminKubeconfig } from "@flotilla/cluster-client/context-files.ts";
 import {
-  type CommonOptions,
-  readSettings,
-  type Settings,
-} from "@flotilla/cluster-client/settings.ts";
-import type { TemporaryClusterFlags } from "@flotilla/cluster-client/temporary-cluster.ts";
+  getExamplesDirectory,
+  getRunningDirectory,
+} from "@flotilla/cluster-client/experiment-paths.ts";
+import type { Settings } from "@flotilla/cluster-client/settings.ts";
 import { faultCommands } from "@flotilla/portable-commands";
 import {
   common,
@@ -22,32 +19,13 @@ import {
   parseInteger,
   temporaryClusterOptions,
 } from "@flotilla/portable-commands/common.ts";
-import { systemRandom } from "@flotilla/process";
 import { readProcessRecords } from "@flotilla/process/process-records.ts";
-import { createTerminalLogger } from "@flotilla/process/terminal.ts";
 import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
 import { type Command, InvalidArgumentError } from "commander";
-import { experimentFile } from "../chaos/experiment-file.ts";
-import { exploreOnClone } from "../chaos/explore.ts";
 import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
+import { EXIT_POLICIES, runAndExit } from "../run-and-exit.ts";
 
-/** All clusters share one report directory, so that their reports can be compared. */
-export function reportsOf({ stateDir }: Settings, dir?: string): string {
-  if (dir !== undefined) return resolve(dir);
-
-  // Under Docker Compose it is a link into the workspace, whose target may not exist yet.
-  const target = unlessErrorCode(["ENOENT", "EINVAL"], () =>
-    readlinkSync(join(stateDir, "../.reports")),
-  );
-  return resolve(stateDir, "..", target ?? ".reports");
-}
-
-export const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
-/** The command that runs an experiment on this cluster, without the file argument. */
-const runCommand = ({ selectionFlags }: Settings, { hostEnv }: Context): string =>
-  [hostEnv.command, "chaos run", ...selectionFlags].join(" ");
-const examplesOf = ({ hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
-export const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
+const importCommands = () => import("@flotilla/chaos-runner/commands");
 
 /** Adds `flotilla chaos` with its subcommands. */
 export function chaosCommands(program: Command, context: Context): void {
@@ -67,47 +45,11 @@ const ALLOW_HOST_COMMANDS = [
   "trust the experiment to run commands on this host and to read its files",
 ] as const;
 
-interface RunOptions {
-  discard?: boolean;
-  allowHostCommands?: boolean;
-  report?: string;
-  runs?: number;
-  seed?: number;
-}
-
 function positiveDuration(text: string): string {
   if ((parseDuration(text) ?? 0) <= 0) {
     throw new InvalidArgumentError("Use a duration such as 10m or 1h.");
   }
   return text;
-}
-
-const formatRunFlags = (options: RunOptions): string[] => [
-  ...(options.allowHostCommands ? ["--allow-host-commands"] : []),
-  ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
-  ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
-];
-
-/** Runs the chaos runner against a cluster. Resolves to its exit code. */
-async function runOnCluster(
-  context: Context,
-  settings: Settings,
-  args: readonly string[],
-  options: RunOptions,
-): Promise<number> {
-  const reports = reportsOf(settings, options.report);
-  const code = await runChaos(context.hostEnv.dist, [
-    ...args,
-    `--control-socket=${settings.controlSocket}`,
-    `--kubeconfig=${kubeconfigOf(settings)}`,
-    `--report-dir=${reports}`,
-    `--running-dir=${runningOf(settings)}`,
-    `--program=${[context.hostEnv.command, ...settings.selectionFlags].join(" ")}`,
-    ...(options.discard ? ["--discard"] : []),
-    ...formatRunFlags(options),
-  ]);
-  context.printErr(formatFileHint(context.hostEnv, reports));
-  return code;
 }
 
 function runCommands(chaos: Command, context: Context): void {
@@ -120,13 +62,12 @@ function runCommands(chaos: Command, context: Context): void {
         "--report <dir>",
         "directory for reports (default: .reports next to the cluster directories)",
       );
-  const runExperiments = (settings: Settings, files: readonly string[], options: RunOptions) =>
-    runOnCluster(
-      context,
-      settings,
-      files.map((file) => `--file=${experimentFile(file, examplesOf(context))}`),
-      options,
+  const run = async (options: RunOptions) => {
+    const { runExperiments } = await importCommands();
+    await runAndExit(context, EXIT_POLICIES.experiment, (context) =>
+      runExperiments(context, options),
     );
+  };
 
   withRunOptions(chaos.command("run <files...>"))
     .summary("Run experiments and report a verdict")
@@ -134,11 +75,7 @@ function runCommands(chaos: Command, context: Context): void {
     .description(
       "Runs experiments and reports a verdict for each. An argument is a file, a directory of files, or the name of a built-in experiment such as etcd-leader. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
     )
-    .action((files: string[], options) =>
-      withControl(context, options, async ({ settings }) => {
-        process.exitCode = await runExperiments(settings, files, options);
-      }),
-    );
+    .action((files: string[], options) => run({ ...options, files }));
 
   withRunOptions(chaos.command("suite"))
     .summary("Run all built-in experiments")
@@ -147,7 +84,7 @@ function runCommands(chaos: Command, context: Context): void {
     )
     .action((options) =>
       withControl(context, options, async ({ settings }) => {
-        const onCluster = examplesOf(context);
+        const onCluster = getExamplesDirectory(context.hostEnv);
         const onApplication = join(onCluster, "dockercoins");
         const hasApplication = await withApi(settings, context, async (api) =>
           (await api.list(Deployments, { namespace: "default" })).items.some(
@@ -159,20 +96,9 @@ function runCommands(chaos: Command, context: Context): void {
             "DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n",
           );
         }
-        process.exitCode = await runExperiments(
-          settings,
-          hasApplication ? [onCluster, onApplication] : [onCluster],
-          options,
-        );
+        await run({ ...options, files: hasApplication ? [onCluster, onApplication] : [onCluster] });
       }),
     );
-}
-
-interface ExploreOptions extends CommonOptions, Omit<RunOptions, "discard">, TemporaryClusterFlags {
-  for: string;
-  parallel: number;
-  save?: string;
-  verbose?: boolean;
 }
 
 function exploreCommand(chaos: Command, context: Context): void {
@@ -206,29 +132,12 @@ function exploreCommand(chaos: Command, context: Context): void {
       "--report <dir>",
       "directory for reports (default: .reports next to the cluster directories)",
     )
-    .action((file: string, options: ExploreOptions) =>
-      withControl(context, options, async (session) => {
-        const { settings } = session;
-        if (isMultiHost(settings)) throw new UsageError("a multi-host cluster can't be cloned");
-        checkUnlocked(settings);
-
-        const reports = reportsOf(settings, options.report);
-        const args = [
-          `--explore=${file}`,
-          `--for=${options.for}`,
-          `--parallel=${options.parallel}`,
-          `--command=${runCommand(settings, context)}`,
-          `--kubeconfig=${kubeconfigOf(settings)}`,
-          `--report-dir=${reports}`,
-          ...formatRunFlags(options),
-          ...(options.save ? [`--output=${options.save}`] : []),
-          ...(options.verbose ? ["--verbose"] : []),
-        ];
-        const { keep = false, allowEgress = [] } = options;
-        process.exitCode = await exploreOnClone(context, session, args, { keep, allowEgress });
-        context.printErr(formatFileHint(context.hostEnv, reports));
-      }),
-    );
+    .action(async (file: string, options) => {
+      const { explore } = await import("@flotilla/check");
+      await runAndExit(context, EXIT_POLICIES.temporaryCluster, (context) =>
+        explore(context, { ...options, file }),
+      );
+    });
 }
 
 function authoringCommands(chaos: Command, context: Context): void {
@@ -262,33 +171,9 @@ function authoringCommands(chaos: Command, context: Context): void {
     .option("--load <load>", "load to generate during the experiment: writes or etcd")
     .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
-    .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
-      const settings = readSettings(options, context.hostEnv);
-      const promptFlags = [
-        "target",
-        "namespace",
-        "app",
-        "system",
-        "service",
-        "secret",
-        "path",
-        "action",
-        "for",
-        "load",
-        "gap",
-        "recovery",
-        "experiment",
-      ];
-
-      process.exitCode = await runChaos(context.hostEnv.dist, [
-        "--new",
-        ...(file ? [`--output=${resolve(file)}`] : []),
-        `--kubeconfig=${kubeconfigOf(settings)}`,
-        `--command=${runCommand(settings, context)}`,
-        ...promptFlags.flatMap((name) =>
-          options[name] === undefined ? [] : [`--${name}=${options[name]}`],
-        ),
-      ]);
+    .action(async (file: string | undefined, options) => {
+      const { createExperiment } = await import("@flotilla/check");
+      await createExperiment(context, { ...options, file });
     });
 
   chaos
@@ -298,7 +183,8 @@ function authoringCommands(chaos: Command, context: Context): void {
       "Prints the JSON Schema of experiment files, with which editors complete and check their fields.",
     )
     .action(async () => {
-      process.exitCode = await runChaos(context.hostEnv.dist, ["--schema"]);
+      const { printSchema } = await importCommands();
+      printSchema(context);
     });
 }
 
@@ -313,21 +199,10 @@ function reportCommands(chaos: Command, context: Context): void {
       "directory of the reports (default: .reports next to the cluster directories)",
     )
     .option("--open", "open the latest HTML report in the browser")
-    .action(
-      async (
-        experiment: string | undefined,
-        options: CommonOptions & { report?: string; open?: boolean },
-      ) => {
-        const settings = readSettings(options, context.hostEnv);
-        const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
-        process.exitCode = await runChaos(context.hostEnv.dist, [
-          ...args,
-          ...(experiment ? [`--experiment=${experiment}`] : []),
-          ...(options.open ? ["--open"] : []),
-          ...(settings.output === "json" ? ["--json"] : []),
-        ]);
-      },
-    );
+    .action(async (experiment: string | undefined, options) => {
+      const { showReports } = await importCommands();
+      await showReports(context, { ...options, experiment });
+    });
 
   common(chaos.command("compare <a> <b>"))
     .summary("Compare two reports")
@@ -338,15 +213,9 @@ function reportCommands(chaos: Command, context: Context): void {
       "--report <dir>",
       "directory for the HTML comparison (default: .reports next to the cluster directories)",
     )
-    .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
-      const missing = [a, b].find((report) => !existsSync(report));
-      if (missing) throw new UsageError(`${missing}: no such file`);
-      const dir = reportsOf(readSettings(options, context.hostEnv), options.report);
-      process.exitCode = await runChaos(context.hostEnv.dist, [
-        `--compare=${resolve(a)}`,
-        `--compare=${resolve(b)}`,
-        `--report-dir=${dir}`,
-      ]);
+    .action(async (a: string, b: string, options) => {
+      const { compareReports } = await importCommands();
+      compareReports(context, { ...options, files: [a, b] });
     });
 }
 
@@ -369,10 +238,10 @@ function objectCommands(chaos: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
         const experiments = readProcessRecords<{ experiment: string; since: string }>(
-          runningOf(settings),
+          getRunningDirectory(settings),
         );
         // Faults can be listed and healed even if the API server is down.
-        const objects = await objectsOf(settings, context).catch((error: Error) => {
+        const objects = await withApi(settings, context, chaosObjects).catch((error: Error) => {
           context.printErr(`Objects can't be listed: ${error.message}\n`);
           return [];
         });
@@ -405,28 +274,14 @@ function objectCommands(chaos: Command, context: Context): void {
 
 const row = ({ id, owner, effect }: ActiveFault): string[] => [id, owner, effect];
 
-const objectsOf = (settings: Settings, context: Context) =>
-  withApi(settings, context, chaosObjects);
-
 /** Runs `use` with an admin client for the cluster. */
 async function withApi<T>(
   settings: Settings,
-  { clock }: Context,
+  { clock, random, log }: Context,
   use: (api: ApiClient) => Promise<T>,
 ): Promise<T> {
   const readFile = (path: string) => readFileSync(path, "utf8");
-  const deps = { clock, random: systemRandom, log: createTerminalLogger(), readFile };
-  const api = createClient(deps, loadKubeconfig(kubeconfigOf(settings), readFile));
+  const deps = { clock, random, log, readFile };
+  const api = createClient(deps, loadKubeconfig(getAdminKubeconfig(settings), readFile));
   return use(api).finally(() => api.close());
-}
-
-/** Spawns the experiment runner. Resolves to its exit code. */
-function runChaos(dist: string, args: string[]): Promise<number> {
-  return new Promise((done, reject) => {
-    const child = spawn(process.execPath, [join(dist, "chaos.mjs"), ...args], { stdio: "inherit" });
-    // The terminal sends Ctrl-C to both processes. The runner then heals its faults and exits.
-    process.on("SIGINT", () => {});
-    child.on("error", reject);
-    child.on("exit", (code) => done(code ?? 3));
-  });
 }

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorMessage } from "@flotilla/base";
+import type { Install } from "@flotilla/cluster-spec";
 import {
   type Build,
   copyBuild,
@@ -20,6 +21,12 @@ import { isCluster } from "./select-cluster.ts";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
 export const getOwnBuild = ({ dist }: HostEnvironment): Build => ({ node: process.execPath, dist });
+
+/** Returns this command's build, with the PATH for the processes that it starts. */
+export const getOwnInstall = (hostEnv: HostEnvironment): Install => ({
+  ...getOwnBuild(hostEnv),
+  path: hostEnv.path,
+});
 
 /** Whether a cluster exists, and runs another build than this command. */
 export function hasOtherBuild({ stateDir }: Settings, hostEnv: HostEnvironment): boolean {

@@ -23,7 +23,6 @@ import { tuneLargeHeap } from "./large-heap.ts";
 import { createLogger } from "./logger.ts";
 import { systemClock } from "./system-clock.ts";
 import { systemRandom } from "./system-random.ts";
-import { createTerminalLogger, exitWithError } from "./terminal.ts";
 import { ZPages } from "./z-pages.ts";
 
 /**
@@ -49,8 +48,6 @@ export interface MainDeps extends BaseDeps {
 export interface Component {
   /** Resolves when everything is closed. Called once, on SIGTERM or SIGINT. */
   stop(): Promise<void>;
-  /** Set if `stop` itself tells the user about the shutdown. Otherwise it is logged. */
-  readonly reportsShutdown?: boolean;
   /** After this time in `stop`, the process exits with 1. Defaults to ten seconds. */
   readonly shutdownTimeoutMs?: number;
 }
@@ -68,60 +65,14 @@ const COMMON = {
 
 const SHUTDOWN_TIMEOUT_MS = 10_000;
 
-/** Where a program's log and its failures go. */
-interface Reporter {
-  createLogger(command: string, verbosity: number): Logger;
-  /** Reports an error and exits. `isUncaught` is false for a failed start. */
-  fail(error: unknown, log: Logger, isUncaught: boolean): never;
-}
-
-const LOG_REPORTER: Reporter = {
-  createLogger,
-  fail(error, log, isUncaught) {
-    if (!isUncaught) {
-      log.error("command failed", { error });
-    } else if (error instanceof FatalError) {
-      log.error(error.message);
-    } else {
-      log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
-    }
-    process.exit(1);
-  },
-};
-
-export type RunMain = <const S extends FlagSpecs>(
-  command: string,
-  summary: string,
-  specs: S,
-  start: (flags: Flags<S>, deps: MainDeps) => Promise<Component>,
-  /**
-   * Changes the command line before it is parsed, e.g. to add the flags for a configuration file.
-   * @throws FlagError
-   */
-  expand?: (argv: string[]) => string[],
-) => Promise<void>;
-
 /**
  * Runs a component: parses its flags, creates its logger, starts it, and stops it on SIGTERM or
  * SIGINT. Exit codes: 0 after a graceful shutdown, 1 after a failed start or a crash, 2 for invalid
  * flags.
+ * @param expand changes the command line before it is parsed, for example to add the flags for a
+ *   configuration file. It may throw a FlagError
  */
-export const runMain: RunMain = (...args) => run(LOG_REPORTER, ...args);
-
-/**
- * Returns the `runMain` of a program on the user's terminal, which prints sentences instead of JSON.
- * @param failureCode the exit code after a failed start or a crash
- */
-export function createTerminalMain(failureCode: number): RunMain {
-  const reporter: Reporter = {
-    createLogger: () => createTerminalLogger(),
-    fail: (error) => exitWithError(error, failureCode),
-  };
-  return (...args) => run(reporter, ...args);
-}
-
-async function run<const S extends FlagSpecs>(
-  reporter: Reporter,
+export async function runMain<const S extends FlagSpecs>(
   command: string,
   summary: string,
   specs: S,
@@ -131,11 +82,18 @@ async function run<const S extends FlagSpecs>(
   const all = { ...COMMON, ...specs };
 
   const flags = readFlags(command, summary, all, expand);
-  const log = reporter.createLogger(command, flags.v as number);
+  const log = createLogger(command, flags.v as number);
   setProcessName(command);
   tuneLargeHeap();
 
-  const crash = (error: unknown) => reporter.fail(error, log, true);
+  const crash = (error: unknown) => {
+    if (error instanceof FatalError) {
+      log.error(error.message);
+    } else {
+      log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
+    }
+    process.exit(1);
+  };
   process.on("uncaughtException", crash);
   process.on("unhandledRejection", crash);
 
@@ -150,7 +108,8 @@ async function run<const S extends FlagSpecs>(
     });
     stopOnSignal(component, log);
   } catch (error) {
-    reporter.fail(error, log, false);
+    log.error("command failed", { error });
+    process.exit(1);
   }
 }
 
@@ -183,7 +142,7 @@ function stopOnSignal(component: Component, log: Logger): void {
   const stop = (signal: string) => {
     if (stopping) return;
     stopping = true;
-    if (!component.reportsShutdown) log.info("stopping", { signal });
+    log.info("stopping", { signal });
     setTimeout(() => process.exit(1), component.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS).unref();
     component.stop().then(
       () => process.exit(0),

@@ -6,13 +6,14 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { createTerminalLogger } from "./terminal.ts";
 
-/** Runs a program whose start function has this body. */
+/** Runs a program with this body. */
 function runProgram(t: TestContext, body: string) {
   const directory = mkdtempSync(join(tmpdir(), "flotilla-terminal-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const script = `
-    import { createTerminalMain } from ${JSON.stringify(import.meta.resolve("./main.ts"))};
-    await createTerminalMain(3)("test", "", {}, async () => { ${body} });`;
+    import { exitOnUncaughtError } from ${JSON.stringify(import.meta.resolve("./terminal.ts"))};
+    exitOnUncaughtError(3);
+    ${body}`;
   const env = { TMPDIR: directory };
   return spawnSync(process.execPath, ["--input-type=module"], {
     input: script,
@@ -23,8 +24,8 @@ function runProgram(t: TestContext, body: string) {
 
 const BUGS = {
   "an exception": "null.field",
-  "an uncaught exception": "setImmediate(() => null.field); return {}",
-  "an unhandled rejection": "Promise.resolve().then(() => null.field); return {}",
+  "an uncaught exception": "setImmediate(() => null.field)",
+  "an unhandled rejection": "Promise.resolve().then(() => null.field)",
   "a quoted exception":
     "try { null.field } catch (cause) { throw new Error('a.yaml: ' + cause.message, { cause }) }",
 };

@@ -6,9 +6,8 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { writeExperiment } from "@flotilla/chaos-experiment";
-import type { CloneRequest } from "@flotilla/cluster-client/explore-messages.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { createExplorer } from "./app.ts";
+import { type CloneRequest, exploreClone } from "./app.ts";
 
 const KUBECONFIG = `current-context: a
 contexts: [{name: a, context: {cluster: a, user: a}}]
@@ -27,19 +26,18 @@ async function start(t: TestContext, spec: object) {
 
   let output = "";
   let request: CloneRequest | undefined;
-  const exited = Promise.withResolvers<number>();
   const deps = {
     clock: new FakeClock(),
     random: seededRandom(1),
     log: silentLogger,
     print: (text: string) => (output += text),
-    exit: exited.resolve,
+    signal: new AbortController().signal,
     cloneCluster(given: CloneRequest) {
       request = given;
       return Promise.reject(new Error("no clone"));
     },
   };
-  await createExplorer(deps, {
+  const exitCode = await exploreClone(deps, {
     file,
     kubeconfig,
     output: join(dir, "found.yaml"),
@@ -55,7 +53,7 @@ async function start(t: TestContext, spec: object) {
     command: "",
   });
 
-  assert.equal(await exited.promise, 3);
+  assert.equal(exitCode, 3);
   return { output, request };
 }
 

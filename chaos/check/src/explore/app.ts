@@ -25,8 +25,6 @@ import {
   untilInterrupted,
   writeReport,
 } from "@flotilla/chaos-runner";
-import type { Clone, CloneRequest } from "@flotilla/cluster-client/explore-messages.ts";
-import type { Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
@@ -57,6 +55,24 @@ export interface ExploreConfig
   command: string;
 }
 
+export interface CloneRequest {
+  /** The name of the snapshot to clone, or "" for the cluster as it is now. */
+  snapshot: string;
+  /** The proxy mode that the experiment needs, if any. */
+  proxyMode: string | undefined;
+  /** The images of the experiment's own pods. */
+  images: string[];
+}
+
+export interface Clone {
+  controlSocket: string;
+  kubeconfig: string;
+  /** The directory in which running experiments are listed. */
+  running: string;
+  /** The value of FLOTILLA_HOME with which commands find the clone, and none of the user's clusters. */
+  home: string;
+}
+
 export interface ExploreDeps extends ChaosDeps {
   /** Resolves when a temporary clone of the user's cluster is ready. Its creator deletes it. */
   cloneCluster: (request: CloneRequest) => Promise<Clone>;
@@ -69,14 +85,15 @@ const START_SNAPSHOT = "explore-start";
 const DISCARD: RestorePolicy = { discard: true, onSaved() {} };
 
 /**
- * Searches a clone of the user's cluster for a fault schedule that fails an experiment, and exits
- * with the code of the verdict.
+ * Searches a clone of the user's cluster for a fault schedule that fails an experiment, and resolves
+ * to the exit code of the verdict.
  */
-export async function createExplorer(deps: ExploreDeps, config: ExploreConfig): Promise<Component> {
+export function exploreClone(deps: ExploreDeps, config: ExploreConfig): Promise<number> {
+  const { signal } = deps;
   const print = (text: string) => deps.print(escapeUnprintable(text));
 
-  return untilInterrupted({ ...deps, print }, async (signal) => {
-    const exploration = await readExploration({ ...deps, print, signal }, config);
+  return untilInterrupted({ ...deps, print }, async () => {
+    const exploration = await readExploration({ ...deps, print }, config);
     const request = buildCloneRequest(exploration.source);
     const clone = await Promise.race([deps.cloneCluster(request), untilAborted(signal)]);
     if (!clone) return EXIT_CODES.aborted;
@@ -89,7 +106,6 @@ export async function createExplorer(deps: ExploreDeps, config: ExploreConfig): 
       ...cluster,
       clone,
       print: lastLog(clone.running, deps.print),
-      signal,
     };
     return searchAndReport(exploration, searchDeps, config).finally(cluster.close);
   });
@@ -104,10 +120,7 @@ interface Exploration {
 }
 
 /** @throws Error for whatever can be refused without a clone, which takes a while to create */
-async function readExploration(
-  deps: ChaosDeps & { signal: AbortSignal },
-  config: ExploreConfig,
-): Promise<Exploration> {
+async function readExploration(deps: ChaosDeps, config: ExploreConfig): Promise<Exploration> {
   const { file } = config;
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
   const outputDir = resolve(dirname(config.output));
@@ -154,7 +167,7 @@ function buildCloneRequest({ experiment: { spec } }: Source): CloneRequest {
 }
 
 /** The dependencies of a search, which are connected to the clone. */
-type Deps = ChaosDeps & ClusterConnection & { clone: Clone; signal: AbortSignal };
+type Deps = ChaosDeps & ClusterConnection & { clone: Clone };
 
 async function searchAndReport(
   { source, seed, output, privilegedRoles }: Exploration,

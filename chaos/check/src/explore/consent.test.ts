@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import { createChaos } from "@flotilla/chaos-runner";
+import { runFiles } from "@flotilla/chaos-runner";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { createExplorer } from "./app.ts";
+import { exploreClone } from "./app.ts";
 
 test("run and explore show the commands escaped, and abort before they contact the cluster", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "consent-"));
@@ -55,27 +55,23 @@ users: [{name: a, user: {}}]`,
     command: "",
   };
 
-  for (const create of [createChaos, createExplorer]) {
+  for (const run of [runFiles, exploreClone]) {
     let printed = "";
     const deps = {
       clock: new FakeClock(),
       random: seededRandom(1),
       log: silentLogger,
       print: (text: string) => (printed += text),
+      signal: new AbortController().signal,
+      cloneCluster: () => assert.fail("it has asked for a clone"),
     };
-    const code = await new Promise(
-      (exit) =>
-        void create(
-          { ...deps, exit, cloneCluster: () => assert.fail("it has asked for a clone") },
-          {
-            ...config,
-            ...search,
-            files: [file],
-            allowHostCommands: false,
-            undo: { discard: false, program: "flotilla" },
-          },
-        ),
-    );
+    const code = await run(deps, {
+      ...config,
+      ...search,
+      files: [file],
+      allowHostCommands: false,
+      undo: { discard: false, program: "flotilla" },
+    });
     assert.match(
       printed,
       /runs on the host: \["evil\\r\\u001b\[2K\\u009b\\u202e"\]\nABORTED: .*--allow-host-commands\n$/,

@@ -87,7 +87,6 @@ export function clusterFaults(
       component: "chaos",
       argv: () => [
         ...nodeCommand(deps.install, "chaos"),
-        "--controller",
         `--control-socket=${layout.controlSocket}`,
         `--kubeconfig=${layout.superAdminKubeconfig}`,
       ],

@@ -1,0 +1,193 @@
+import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { isAbsolute } from "node:path";
+import { raceAbort } from "@flotilla/base";
+import { type ClusterAccess, EXIT_CODES, escapeUnprintable } from "@flotilla/chaos-runner";
+import { getOwnInstall } from "@flotilla/cluster-client/cluster-build.ts";
+import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
+import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
+import { getAdminKubeconfig } from "@flotilla/cluster-client/context-files.ts";
+import { clusterExists } from "@flotilla/cluster-client/daemon.ts";
+import { isLocked } from "@flotilla/cluster-client/drill-lock.ts";
+import { DrillLockedError, UsageError } from "@flotilla/cluster-client/errors.ts";
+import {
+  getReportDirectory,
+  getRunningDirectory,
+} from "@flotilla/cluster-client/experiment-paths.ts";
+import {
+  type CommonOptions,
+  readSettings,
+  type Settings,
+} from "@flotilla/cluster-client/settings.ts";
+import {
+  createTemporaryCluster,
+  type TemporaryCluster,
+  type TemporaryClusterFlags,
+} from "@flotilla/cluster-client/temporary-cluster.ts";
+import { DISTRIBUTED_COMPONENTS } from "@flotilla/cluster-spec";
+import { getOfficialImage } from "@flotilla/cluster-spec/releases.ts";
+import { nodeEnvironment } from "@flotilla/cluster-tools/kubectl/environment.ts";
+import { createTerminalLogger, describeError } from "@flotilla/process/terminal.ts";
+import { type AppDeps, type CheckRequest, checkOnCluster, readInput } from "./app.ts";
+import { listImages } from "./input/references.ts";
+
+const MAX_DEFAULT_LANES = 4;
+const DEFAULT_TIMEOUT_SECONDS = 300;
+
+/** The argument and the flags of `flotilla check`. */
+export interface CheckOptions extends CommonOptions, TemporaryClusterFlags {
+  path?: string;
+  namespace?: string;
+  values?: string[];
+  set?: string[];
+  request?: string[];
+  config?: string;
+  scenario?: string[];
+  parallel?: number;
+  proof?: boolean;
+  timeout?: number;
+  report?: string;
+  upstream?: string;
+  loadImage?: string[];
+}
+
+/** Runs `flotilla check`, and resolves to its exit code once the temporary cluster is deleted. */
+export async function check(context: Context, options: CheckOptions): Promise<number> {
+  const { hostEnv, signal } = context;
+  const deps = buildDeps(context);
+  // The leading newline terminates the line on which the terminal echoed ^C.
+  const noteInterruption = () => deps.printErr("\nInterrupted: cleaning up before exiting.\n");
+  signal.addEventListener("abort", noteInterruption);
+
+  try {
+    validateOptions(options);
+    const settings = readSettings(options, hostEnv);
+    const source = await raceAbort(signal, findSource(context, options, settings));
+    const request = buildRequest(options, settings, source);
+
+    // The input is read first, because a mistake there shouldn't cost a cluster.
+    const input = await raceAbort(signal, readInput(request, deps));
+    await using cluster = await createCluster(
+      context,
+      options,
+      settings,
+      listImages(input.objects),
+    );
+
+    const { controlSocket, kubeconfig } = cluster;
+    const access = { controlSocket, kubeconfig, running: getRunningDirectory(cluster.settings) };
+    const code = await checkOnCluster(request, access, input, deps);
+    if (code !== EXIT_CODES.aborted) context.printErr(formatFileHint(hostEnv, request.reports));
+    return code;
+  } catch (error) {
+    deps.printErr(`ABORTED: ${signal.aborted ? "interrupted" : describeError(error)}\n`);
+    return EXIT_CODES.aborted;
+  } finally {
+    signal.removeEventListener("abort", noteInterruption);
+  }
+}
+
+function buildDeps(context: Context): AppDeps {
+  const { hostEnv, clock, random, signal } = context;
+  const base = { clock, random, signal };
+  const printErr = (text: string) => context.printErr(escapeUnprintable(text));
+  return {
+    ...base,
+    log: createTerminalLogger(printErr),
+    print: (text) => context.print(escapeUnprintable(text)),
+    printErr,
+    kubectl: nodeEnvironment({ ...base, home: hostEnv.home, kubeconfig: undefined, editor: "" }),
+    install: getOwnInstall(hostEnv),
+  };
+}
+
+/** @throws UsageError */
+function validateOptions({
+  path,
+  namespace,
+  values,
+  set,
+  config,
+  loadImage = [],
+}: CheckOptions): void {
+  if (!path && !namespace) {
+    throw new UsageError("give the path of the manifests, or a namespace of the cluster with -n");
+  }
+  if (!path && (values || set)) {
+    throw new UsageError("--values and --set need the path of a Helm chart");
+  }
+  const missing = [config, ...loadImage].find((file) => file && !existsSync(file));
+  if (missing) throw new UsageError(`${missing}: no such file`);
+}
+
+/**
+ * Returns the files with which to read the user's cluster, or undefined if there is none.
+ * @throws NoClusterError or DrillLockedError if the command needs that cluster
+ */
+async function findSource(
+  context: Context,
+  options: CheckOptions,
+  local: Settings,
+): Promise<ClusterAccess | undefined> {
+  const getFiles = (settings: Settings) => ({
+    controlSocket: settings.controlSocket,
+    kubeconfig: getAdminKubeconfig(settings),
+  });
+
+  if (options.path && clusterExists(local)) return isLocked(local) ? undefined : getFiles(local);
+  if (options.path && !options.name) return undefined;
+  return withControl(context, options, async ({ settings }) => {
+    if (isLocked(settings)) throw new DrillLockedError();
+    return getFiles(settings);
+  });
+}
+
+function createCluster(
+  context: Context,
+  { upstream = "", loadImage, keep, allowEgress }: CheckOptions,
+  userSettings: Settings,
+  images: string[],
+): Promise<TemporaryCluster> {
+  const isRelease = upstream !== "" && !isAbsolute(upstream);
+  const componentImages = isRelease
+    ? DISTRIBUTED_COMPONENTS.map((name) => getOfficialImage(name, upstream))
+    : [];
+
+  return createTemporaryCluster(context, {
+    purpose: "check",
+    userSettings,
+    config: {
+      controlPlanes: 1,
+      workers: 3,
+      upstream: upstream || undefined,
+      flags: { kubeProxy: { "proxy-mode": "nftables" } },
+    },
+    images: [...images, ...componentImages],
+    imageArchives: loadImage,
+    keep,
+    allowEgress,
+    signal: context.signal,
+  });
+}
+
+function buildRequest(
+  options: CheckOptions,
+  settings: Settings,
+  source: ClusterAccess | undefined,
+): CheckRequest {
+  const { path, values = [], set = [] } = options;
+  return {
+    path,
+    namespace: options.namespace,
+    source,
+    helmArgs: [...values.map((file) => `--values=${file}`), ...set.map((pair) => `--set=${pair}`)],
+    configFile: options.config,
+    requests: options.request ?? [],
+    scenarios: (options.scenario ?? []).flatMap((list) => list.split(",")),
+    maxLanes: options.parallel ?? Math.min(MAX_DEFAULT_LANES, availableParallelism() + 1),
+    provesFixes: options.proof ?? true,
+    timeoutMs: (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000,
+    reports: getReportDirectory(settings, options.report),
+    isJson: settings.output === "json",
+  };
+}

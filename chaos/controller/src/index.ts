@@ -1,1 +1,0 @@
-export { createChaosController } from "./app.ts";
