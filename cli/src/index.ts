@@ -4,5 +4,7 @@ export { compareReports, runExperiments, showReports } from "@flotilla/chaos-run
 export { check, createExperiment, explore } from "@flotilla/check";
 export { runDrill } from "@flotilla/exercise-runner/drills";
 export { runLab } from "@flotilla/exercise-runner/labs";
+export { down } from "./commands/cluster.ts";
+export { up } from "./commands/up.ts";
 export { createContext } from "./create-context.ts";
 export { readHostEnvironment } from "./host-environment.ts";

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { join, relative } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { COMMAND_BUNDLES } from "../../tools/build/components.ts";
 import { ROOT, sources } from "./sources.ts";
 
 /** Matches neither `import type` nor `import()`, which load nothing at the start. */
@@ -39,4 +40,21 @@ test("only the chaos controller and the playground load zod when they start", ()
     ["chaos/controller/src/main.ts", "learn/playground/src/main.ts"],
     programs.map((path) => chains.get(path)).join("\n"),
   );
+});
+
+test("the CLI imports large commands lazily, from bundles of their own", () => {
+  const bundled: string[] = Object.values(COMMAND_BUNDLES);
+  const getPackage = (specifier: string) => specifier.split("/", 2).join("/");
+  const isLarge = (specifier: string) => bundled.map(getPackage).includes(getPackage(specifier));
+
+  for (const { workspace, path, text, isTest } of sources()) {
+    if (workspace !== "cli" || isTest || path === "cli/src/index.ts") continue;
+
+    for (const [, specifier = ""] of text.matchAll(STATIC_IMPORT)) {
+      assert.ok(!isLarge(specifier), `${path} must load ${specifier} with import()`);
+    }
+    for (const [, specifier = ""] of text.matchAll(/\bimport\(\s*"(@flotilla\/[^"]+)"/g)) {
+      assert.ok(bundled.includes(specifier), `add ${specifier} to COMMAND_BUNDLES, for ${path}`);
+    }
+  }
 });

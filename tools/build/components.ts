@@ -67,7 +67,7 @@ const PROGRAMS = {
  * every command would have to read them. Each bundle has its own copy of the modules that it
  * imports, so `instanceof` doesn't work across them.
  */
-const COMMAND_BUNDLES = {
+export const COMMAND_BUNDLES = {
   "cli-bootstrap": "@flotilla/bootstrap/host-commands.ts",
   "cli-chaos": "@flotilla/chaos-runner/commands",
   "cli-check": "@flotilla/check",

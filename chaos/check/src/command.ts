@@ -25,7 +25,7 @@ import {
   type TemporaryClusterFlags,
 } from "@flotilla/cluster-client/temporary-cluster.ts";
 import { DISTRIBUTED_COMPONENTS } from "@flotilla/cluster-spec";
-import { getOfficialImage } from "@flotilla/cluster-spec/releases.ts";
+import { getOfficialImage, resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import { nodeEnvironment } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { createTerminalLogger, describeError } from "@flotilla/process/terminal.ts";
 import { type AppDeps, type CheckRequest, checkOnCluster, readInput } from "./app.ts";
@@ -144,11 +144,12 @@ async function findSource(
 
 function createCluster(
   context: Context,
-  { upstream = "", loadImage, keep, allowEgress }: CheckOptions,
+  { upstream: source, loadImage, keep, allowEgress }: CheckOptions,
   userSettings: Settings,
   images: string[],
 ): Promise<TemporaryCluster> {
-  const isRelease = upstream !== "" && !isAbsolute(upstream);
+  const upstream = source ? resolveSource(source, ".") : undefined;
+  const isRelease = upstream !== undefined && !isAbsolute(upstream);
   const componentImages = isRelease
     ? DISTRIBUTED_COMPONENTS.map((name) => getOfficialImage(name, upstream))
     : [];
@@ -159,7 +160,7 @@ function createCluster(
     config: {
       controlPlanes: 1,
       workers: 3,
-      upstream: upstream || undefined,
+      upstream,
       flags: { kubeProxy: { "proxy-mode": "nftables" } },
     },
     images: [...images, ...componentImages],

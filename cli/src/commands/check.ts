@@ -1,5 +1,4 @@
 import type { Context } from "@flotilla/cluster-client/context.ts";
-import { resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import {
   collect,
   common,
@@ -47,7 +46,6 @@ export function checkCommand(program: Command, context: Context): void {
     .option(
       "--upstream <version|directory>",
       "run upstream's components in the temporary cluster, as in `up`",
-      (source: string) => resolveSource(source, "."),
     )
     .option(
       "--load-image <archive>",

@@ -10,7 +10,11 @@ import {
   readKubeconfig,
 } from "@flotilla/cluster-client/kubeconfig-file.ts";
 import { clustersIn, isCluster } from "@flotilla/cluster-client/select-cluster.ts";
-import { readSettings, type Settings } from "@flotilla/cluster-client/settings.ts";
+import {
+  type CommonOptions,
+  readSettings,
+  type Settings,
+} from "@flotilla/cluster-client/settings.ts";
 import {
   listKeptClusters,
   removeAbandonedClusters,
@@ -67,8 +71,8 @@ export function clusterCommands(program: Command, context: Context): void {
   });
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-async function down(context: Context, options: any): Promise<void> {
+/** Runs `flotilla down`, which deletes a cluster and its data. */
+export async function down(context: Context, options: CommonOptions): Promise<void> {
   const settings = readSettings(options, context.hostEnv);
   const clusters = clustersIn(dirname(settings.stateDir));
 

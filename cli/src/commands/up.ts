@@ -23,6 +23,8 @@ import { buildClusterRequest, type ConfigFile, readConfigFile } from "./cluster-
 import { kubeadmSteps, nextSteps } from "./next-steps.ts";
 import { noteOtherBuild, updateBuild } from "./update-build.ts";
 
+const DEFAULT_TIMEOUT_SECONDS = 120;
+
 interface UpOptions extends CommonOptions, ClusterFlags {
   config?: string;
   from?: string;
@@ -30,7 +32,7 @@ interface UpOptions extends CommonOptions, ClusterFlags {
   updateBuild?: boolean;
   discard?: boolean;
   /** How long to wait for the cluster, in seconds. */
-  timeout: number;
+  timeout?: number;
 }
 
 /** Adds the command `up`. */
@@ -47,7 +49,6 @@ export function upCommand(program: Command, context: Context): void {
     .option(
       "--from <file>",
       "create the cluster as a clone of an exported snapshot (see `snapshot export`)",
-      (file: string) => resolve(file),
     )
     .option(
       "--allow-host-access",
@@ -62,18 +63,30 @@ export function upCommand(program: Command, context: Context): void {
       "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)",
     )
     .option("--discard", DISCARD_HELP)
-    .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
-    .action((options: UpOptions) => {
-      const file = options.config === undefined ? undefined : readConfigFile(options.config);
-      return upWithConsent(context, { ...options, name: options.name ?? file?.name }, file);
-    });
+    .option(
+      "--timeout <seconds>",
+      "how long to wait for the cluster",
+      count(1, 86_400),
+      DEFAULT_TIMEOUT_SECONDS,
+    )
+    .action((options) => up(context, options));
+}
+
+/** Runs `flotilla up`, and resolves when the cluster is ready. */
+export async function up(context: Context, options: UpOptions): Promise<void> {
+  const file = options.config === undefined ? undefined : readConfigFile(options.config);
+  await upWithConsent(context, { ...options, name: options.name ?? file?.name }, file);
 }
 
 /** Runs `up`. If a file needs access to the host, it asks the user, and then runs it again. */
-async function upWithConsent(...[context, options, clusterFile]: Parameters<typeof up>) {
+async function upWithConsent(
+  context: Context,
+  options: UpOptions,
+  clusterFile: ConfigFile | undefined,
+): Promise<void> {
   const settings = readSettings(options, context.hostEnv);
   try {
-    await up(context, options, clusterFile);
+    await createOrUpdate(context, options, clusterFile);
   } catch (error) {
     const isNew = !clusterExists(settings);
     if (isNew && error instanceof ControlError) await removeUnusedBuild(settings);
@@ -87,7 +100,7 @@ async function upWithConsent(...[context, options, clusterFile]: Parameters<type
   }
 }
 
-async function up(
+async function createOrUpdate(
   context: Context,
   options: UpOptions,
   clusterFile: ConfigFile | undefined,
@@ -128,11 +141,12 @@ async function up(
     async ({ control, settings }) => {
       const startMs = context.clock.monotonic();
       const selection = clusterExists(settings) ? "if-added" : "always";
-      const request = { cluster, timeoutMs: options.timeout * 1000, discard: options.discard };
+      const timeoutMs = (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000;
+      const request = { cluster, timeoutMs, discard: options.discard };
       const call = options.from
         ? control.callWithProgress(
             ControlService.clone,
-            { ...request, path: options.from },
+            { ...request, path: resolve(options.from) },
             display(context),
           )
         : control.callWithProgress(ControlService.up, request, display(context));
