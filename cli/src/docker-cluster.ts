@@ -223,8 +223,8 @@ async function copyIn(
 }
 
 /**
- * The absolute paths of the `files` of an experiment's workloads. If the experiment is invalid, the
- * runner will say why.
+ * Returns the absolute paths of the `files` of an experiment's workloads. If the experiment is
+ * invalid, the runner will say why.
  */
 export function workloadFiles(experiment: string): string[] {
   if (!statSync(experiment).isFile()) return [];

@@ -15,7 +15,10 @@ interface ChaosObject extends KubeObject {
   status?: { conditions?: { type: string; status: string }[]; time?: string };
 }
 
-/** Installation usually takes seconds, but can take minutes on an overloaded host. */
+/**
+ * Timeout for the installation. Installation usually takes seconds, but can take minutes on an
+ * overloaded host.
+ */
 const INSTALL_TIMEOUT_MS = 600_000;
 const POLL_INTERVAL_MS = 500;
 

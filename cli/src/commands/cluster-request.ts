@@ -61,7 +61,10 @@ export function readConfigFile(path: string): ConfigFile {
   }
 }
 
-/** flotillad parses the file, too, and reports what is wrong with it. */
+/**
+ * Returns the name in a cluster file, if it has one. flotillad parses the file, too, and reports
+ * what is wrong with it.
+ */
 function nameIn(text: string): string | undefined {
   const name = (tryParseYaml(text) as { name?: unknown } | undefined)?.name;
   return typeof name === "string" ? name : undefined;

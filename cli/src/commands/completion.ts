@@ -2,8 +2,8 @@ import type { CommandContext } from "@flotilla/cluster-client/command-context.ts
 import { Argument, type Command } from "commander";
 
 /**
- * Each script passes the words before the cursor to `flotilla __complete`. Without a match, the
- * shell completes file names.
+ * The completion scripts, by shell. Each script passes the words before the cursor to
+ * `flotilla __complete`. Without a match, the shell completes file names.
  */
 const SCRIPTS = {
   bash: `_flotilla() {

@@ -3,7 +3,7 @@ import type { KubeconfigReply } from "@flotilla/rpc/control";
 
 export interface StartedCluster {
   name: string;
-  /** As in `Settings`. */
+  /** The flags that printed commands need in order to select this cluster. */
   selectionFlags: readonly string[];
   kubeconfig: Pick<KubeconfigReply, "server" | "context">;
   /** The kubeconfig file with the cluster's context. */
@@ -71,7 +71,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
 
 interface BlankNodes extends Pick<StartedCluster, "name" | "selectionFlags" | "page"> {
   nodes: readonly { name: string }[];
-  /** The version of upstream's kubeadm. Empty if they have Flotilla's. */
+  /** The version of upstream's kubeadm. Empty if the nodes have Flotilla's. */
   upstream: string | undefined;
 }
 

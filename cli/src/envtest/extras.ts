@@ -73,8 +73,8 @@ export interface PlanDeps {
 }
 
 /**
- * The components authenticate with static tokens, because envtest never writes the key of its
- * client CA to disk.
+ * Plans the flags and files of the components that run next to the API server. The components
+ * authenticate with static tokens, because envtest never writes the key of its client CA to disk.
  * @param directory where the plan's files go
  */
 export function planExtras(
@@ -105,8 +105,8 @@ export function planExtras(
 }
 
 /**
- * The users are those of a kubeadm cluster, so that the webhooks under test see the names that they
- * see in production.
+ * Returns the extra components, with their users and flags. The users are those of a kubeadm
+ * cluster, so that the webhooks under test see the names that they see in production.
  */
 function componentsOf(
   { controllers, nodes }: Extras,
@@ -142,8 +142,9 @@ function componentsOf(
 }
 
 /**
- * The server's certificate can't be verified, since envtest doesn't write its CA to disk either.
- * The components only start once their parent process listens on this address.
+ * Returns a component's kubeconfig. The server's certificate can't be verified, since envtest
+ * doesn't write its CA to disk either. The components only start once their parent process listens
+ * on this address.
  */
 function kubeconfigOf(server: ServerFlags, token: string): string {
   const host = ["0.0.0.0", "::"].includes(server["bind-address"])

@@ -62,8 +62,8 @@ async function runApiServer(): Promise<void> {
 }
 
 /**
- * If a component exits, so does the API server. Tests then fail at once, instead of waiting for a
- * controller that isn't there.
+ * Starts the extra components as child processes. If a component exits, so does the API server.
+ * Tests then fail at once, instead of waiting for a controller that isn't there.
  */
 function startComponents({ components }: Plan): void {
   const children = components.map(({ name, flags }) => {

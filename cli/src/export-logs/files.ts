@@ -49,7 +49,10 @@ const COMPONENTS = [
   "cluster-autoscaler",
   "federation",
 ];
-/** Except for DNS, a component's pod is named after its container. */
+/**
+ * Matches the log directories of Flotilla's own containers. Except for DNS, a component's pod is
+ * named after its container.
+ */
 const COMPONENT_LOGS = new RegExp(
   `/kube-system_((${COMPONENTS.join("|")})-[^/]+/\\2|coredns-[^/]+/kube-dns)$`,
 );

@@ -2,9 +2,15 @@ import type { Secret } from "@flotilla/api";
 
 const REDACTED = "[redacted]";
 
-/** Shorter values, such as "true" or "admin", also occur in ordinary log lines. */
+/**
+ * The minimum length of a value to redact. Shorter values, such as "true" or "admin", also occur in
+ * ordinary log lines.
+ */
 const MIN_SECRET_LENGTH = 6;
-/** Longer values are whole files, which are redacted by their beginning and by `PATTERNS`. */
+/**
+ * The maximum length of a value to redact in full. Longer values are whole files, which are
+ * redacted by their beginning and by `PATTERNS`.
+ */
 const MAX_SECRET_LENGTH = 4096;
 
 /** The usual forms of credentials. The first group, if there is one, is kept. */

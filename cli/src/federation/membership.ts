@@ -41,7 +41,8 @@ const accountOf = (name: string): string => `karmada-${name}`;
 const roleOf = (name: string): string => `karmada-controller-manager:${accountOf(name)}`;
 
 /**
- * The objects that give the federation full access to a member cluster. The names match Karmada's.
+ * Returns the objects that give the federation full access to a member cluster. The names match
+ * Karmada's.
  */
 function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
   const account = accountOf(name);
@@ -100,7 +101,10 @@ const find = <T extends KubeObject>(
   { name, namespace }: KubeObject["metadata"],
 ) => api.get(type, name!, namespace ? { namespace } : {}).catch(ignoreNotFound);
 
-/** @throws UsageError if the object exists and `join` has not created it */
+/**
+ * Checks that an object may be overwritten.
+ * @throws UsageError if the object exists and `join` has not created it
+ */
 async function rejectForeign<T extends KubeObject>(
   api: ApiClient,
   type: ResourceType<T>,

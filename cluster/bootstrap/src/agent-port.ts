@@ -18,7 +18,9 @@ export const AGENT_SOCKET = "/run/flotilla/agent.sock";
 const CLIENT = "kube-apiserver-kubelet-client";
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const MAX_CONNECTIONS = 256;
-/** A host that loses power doesn't close its connections. */
+/**
+ * The socket options that detect dead peers. A host that loses power doesn't close its connections.
+ */
 const KEEPALIVE = { keepAlive: true, keepAliveInitialDelay: 15_000, noDelay: true };
 
 /**

@@ -58,7 +58,10 @@ export function addNodeCommands(program: Command, deps: MachineDeps): void {
     );
 }
 
-/** @throws Error if a flag contradicts what a blank node is */
+/**
+ * Checks the flags against the machine's fixed settings.
+ * @throws Error if a flag contradicts what a blank node is
+ */
 function checkGiven({ given }: Machine, options: Record<string, string | undefined>): void {
   if (!given) return;
 
@@ -203,7 +206,7 @@ function initCommand(program: Command, deps: MachineDeps): void {
     );
 }
 
-/** As in kubeadm, only these may accompany --config. */
+/** The flags that may accompany --config, as in kubeadm. */
 const MIXABLE = [
   "config",
   "ignorePreflightErrors",

@@ -13,7 +13,7 @@ export interface CommandDeps extends BaseDeps {
   program: string;
 }
 
-/** For `init`, `join` and `reset`. */
+/** The dependencies of `init`, `join` and `reset`. */
 export interface MachineDeps extends CommandDeps {
   machine: Machine;
 }
@@ -41,7 +41,7 @@ export interface Machine {
 
   /** The preflight checks for every node. */
   listChecks(node: string): Check[];
-  /** Must be called before anything is written. */
+  /** Claims the machine for a node. Must be called before anything is written. */
   claim(node: string, role: Role): Promise<void>;
   /**
    * Returns the spec for this control plane node. It lists no other node: the API server uses only
@@ -61,7 +61,7 @@ export interface KubeletStart {
   node: NodeIdentity;
   /** The text of a KubeletConfiguration. */
   configuration: string;
-  /** Set on a control plane node. */
+  /** The cluster's spec. Only a control plane node has it. */
   spec?: ClusterSpec;
   /** Extra kubelet flags. */
   flags?: readonly string[];

@@ -8,7 +8,10 @@ import { wrapError } from "./output.ts";
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";
 const RETRY_INTERVAL_MS = 5_000;
-/** A control plane that crashes during a request may never respond. */
+/**
+ * Timeout for one discovery request. A control plane that crashes during a request may never
+ * respond.
+ */
 const REQUEST_TIMEOUT_MS = 10_000;
 
 export interface Discovery {

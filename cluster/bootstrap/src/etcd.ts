@@ -11,7 +11,7 @@ const SYNC_TIMEOUT_MS = 120_000;
 
 const peerUrl = (address: string): string => `https://${address}:2380`;
 
-/** The etcd client credentials of this host's API server. */
+/** Returns the etcd client credentials of this host's API server. */
 export function etcdCredentials(): { ca: string; cert: string; key: string } {
   const read = (name: string) => readFileSync(join(PKI, name), "utf8");
   return {
@@ -66,7 +66,10 @@ export const addLearner = (
     tryAddLearner(clock, others, member),
   );
 
-/** etcd accepts one new member at a time, and none while a member is down. */
+/**
+ * Whether etcd has refused a membership change only for now. etcd accepts one new member at a time,
+ * and none while a member is down.
+ */
 const isBusy = (error: unknown): boolean =>
   error instanceof RpcError &&
   (error.code === Code.FAILED_PRECONDITION || error.code === Code.UNAVAILABLE);
@@ -102,8 +105,8 @@ const tryAddLearner = (
   });
 
 /**
- * A member has no name before its first start. If another one joins concurrently, its ID is used as
- * its name, as in kubeadm.
+ * Returns the value of --initial-cluster for a new member. A member has no name before its first
+ * start. If another one joins concurrently, its ID is used as its name, as in kubeadm.
  */
 export const initialCluster = (
   members: readonly Pick<Member, "ID" | "name" | "peerURLs">[],

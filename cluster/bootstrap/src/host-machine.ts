@@ -12,7 +12,10 @@ import type { NodeIdentity } from "./node-file.ts";
 import { startNode } from "./node-start.ts";
 import { nodeChecks } from "./preflight.ts";
 
-/** A user's host. It has no kubelet yet, and other software may own the paths that a node uses. */
+/**
+ * Adds the `Machine` for a user's host to the dependencies. The host has no kubelet yet, and other
+ * software may own the paths that a node uses.
+ */
 export function onHost(deps: HostDeps): HostDeps & MachineDeps {
   const machine: Machine = {
     networkNote: "The cluster has a pod network already: the DaemonSet pod-network in kube-system.",

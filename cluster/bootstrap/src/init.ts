@@ -182,7 +182,10 @@ const encryptionKey = ({ random }: MachineDeps): object => ({
   data: { key: Buffer.from(random.bytes(KEY_BYTES)).toString("base64") },
 });
 
-/** Each replica needs its own node, so the second one starts once another host has joined. */
+/**
+ * The number of DNS replicas. Each replica needs its own node, so the second one starts once
+ * another host has joined.
+ */
 const DNS_REPLICAS = 2;
 
 async function installAddons(

@@ -6,8 +6,8 @@ export interface JoinParams {
   access: Pick<ClientConfig, "server" | "tls">;
   token: string;
   /**
-   * Set for the command that adds a control plane node. Empty if the user copies the certificates
-   * manually.
+   * The key that decrypts the uploaded certificates. Set for the command that adds a control plane
+   * node. Empty if the user copies the certificates manually.
    */
   certificateKey?: string;
 }
@@ -31,11 +31,11 @@ export function joinArguments({ access, token, certificateKey }: JoinParams): st
   ];
 }
 
-/** The command on one line, for scripts. */
+/** Returns the command on one line, for scripts. */
 export const joinLine = (program: string, params: JoinParams): string =>
   [program, ...joinArguments(params)].join(" ");
 
-/** The command wrapped for a terminal, as `init` prints it. */
+/** Returns the command wrapped for a terminal, as `init` prints it. */
 export function joinText(program: string, params: JoinParams): string {
   const [join, endpoint, ...rest] = joinArguments(params);
   const lines = [`${program} ${join} ${endpoint} ${rest[0]} ${rest[1]}`, `${rest[2]} ${rest[3]}`];

@@ -34,7 +34,10 @@ export const isFlotillaCluster = (clusterConfiguration: string): boolean =>
 const KUBEADM_CLUSTER_MESSAGE = `this cluster was created by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
 This host can join as a worker: leave out --control-plane`;
 
-/** @throws Error with kubeadm's message if no control plane node can join this cluster */
+/**
+ * Checks that the cluster accepts another control plane node.
+ * @throws Error with kubeadm's message if no control plane node can join this cluster
+ */
 export function checkReady(clusterConfiguration: string, certificateKey: string | undefined): void {
   if (!isFlotillaCluster(clusterConfiguration)) throw new Error(KUBEADM_CLUSTER_MESSAGE);
   const { controlPlaneEndpoint } = parseClusterSettings(clusterConfiguration);

@@ -231,7 +231,10 @@ async function configMap(
   return data;
 }
 
-/** Two nodes with the same name would overwrite each other's status. */
+/**
+ * Throws if the cluster has a Ready node with this name. Two nodes with the same name would
+ * overwrite each other's status.
+ */
 async function rejectDuplicateNode(client: ApiClient, name: string): Promise<void> {
   const node = await client.get(Nodes, name).catch((error) => {
     if (!isNotFound(error)) throw wrapError(`cannot get Node ${JSON.stringify(name)}`, error);

@@ -43,7 +43,10 @@ export interface HostLayout extends Layout {
   kubeletFlags: string;
 }
 
-/** @param node the node's name, which keeps cgroups distinct on hosts that share a kernel */
+/**
+ * Returns the paths of a node on a host.
+ * @param node the node's name, which keeps cgroups distinct on hosts that share a kernel
+ */
 export const hostLayout = (node: string): HostLayout => ({
   ...clusterLayout(STATE),
   cgroup: `flotilla-host-${node}`,

@@ -51,7 +51,10 @@ export const cidrParser =
     return text;
   };
 
-/** @throws Error if the pod and Service CIDRs overlap */
+/**
+ * Checks the pod and Service CIDRs against each other.
+ * @throws Error if the pod and Service CIDRs overlap
+ */
 export function checkCidrs(podSubnet: string, serviceSubnet: string): void {
   if (rangesOverlap(parseCidr(podSubnet)!, parseCidr(serviceSubnet)!)) {
     throw new Error(`--pod-network-cidr ${podSubnet} and --service-cidr ${serviceSubnet} overlap`);

@@ -34,8 +34,8 @@ export const CONTROL_PLANE_KUBECONFIGS = [
 ];
 
 /**
- * The paths that a node uses. /var/lib/flotilla itself isn't one of them, because it may be a
- * FLOTILLA_HOME too.
+ * Returns the paths that a node uses. /var/lib/flotilla itself isn't one of them, because it may be
+ * a FLOTILLA_HOME too.
  */
 export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[] {
   const { host } = layout;

@@ -93,8 +93,8 @@ const kubeletArgs = ({
 const SYSTEMD_RESOLVED = "/run/systemd/resolve/resolv.conf";
 
 /**
- * systemd-resolved listens on an address that pods can't reach. It lists the upstream servers in a
- * separate file.
+ * Returns the path of the resolv.conf for pods. systemd-resolved listens on an address that pods
+ * can't reach. It lists the upstream servers in a separate file.
  */
 const resolvConf = (): string =>
   existsSync(SYSTEMD_RESOLVED) ? SYSTEMD_RESOLVED : "/etc/resolv.conf";

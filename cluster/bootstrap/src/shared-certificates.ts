@@ -28,7 +28,10 @@ export function encrypt(data: Uint8Array, key: Buffer, random: Random): Buffer {
   return Buffer.concat([nonce, cipher.update(data), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** @throws Error if the key is wrong or the data was tampered with */
+/**
+ * Decrypts data with AES-256-GCM.
+ * @throws Error if the key is wrong or the data was tampered with
+ */
 export function decrypt(data: Buffer, key: Buffer): Buffer {
   const end = data.length - TAG_BYTES;
   const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(0, NONCE_BYTES)).setAuthTag(

@@ -27,7 +27,10 @@ const command = (layout: HostLayout): string[] => {
   return [node, "--max-old-space-size=256", join(dist, "bootstrap.mjs")];
 };
 
-/** With KillMode=process, pods keep running while the unit restarts. */
+/**
+ * Returns the text of the supervisor's systemd unit. With KillMode=process, pods keep running while
+ * the unit restarts.
+ */
 export const unitText = (layout: HostLayout): string => `[Unit]
 Description=Keeps this host's kubelet and container runtime running (flotilla join)
 Wants=network-online.target

@@ -17,7 +17,10 @@ const terminal: Terminal = {
   },
 };
 
-/** @param program the command that the user typed */
+/**
+ * Returns the real dependencies of the bootstrap commands.
+ * @param program the command that the user typed
+ */
 export function createCommandDeps(program: string): CommandDeps {
   const base = { clock: systemClock, random: systemRandom, log: createTerminalLogger() };
   return {

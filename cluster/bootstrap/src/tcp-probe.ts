@@ -1,6 +1,9 @@
 import { connect } from "node:net";
 
-/** The kernel completes the TCP handshake immediately, even if the host's processes are busy. */
+/**
+ * Timeout for a probe. The kernel completes the TCP handshake immediately, even if the host's
+ * processes are busy.
+ */
 const TIMEOUT_MS = 2_000;
 
 /** Whether this address accepts TCP connections within two seconds. */

@@ -11,7 +11,7 @@ export const ID_PATTERN = "\\A([a-z0-9]{6})\\z";
 
 export interface TokenOptions {
   token: BootstrapToken;
-  /** 0 means that the token never expires. */
+  /** The token's lifetime. 0 means that the token never expires. */
   ttlMs: number;
   description?: string;
   usages?: readonly string[];
@@ -59,7 +59,7 @@ export async function listTokens(client: ApiClient): Promise<Secret[]> {
 
 const HEADINGS = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
 
-/** The rows of `token list`, with the headings. */
+/** Returns the rows of `token list`, with the headings. */
 export function tokenRows(secrets: readonly Secret[], nowMs: number): string[][] {
   const rows = secrets.map((secret) => {
     const field = (name: string): string =>
@@ -88,7 +88,7 @@ const UNITS: readonly [name: string, ms: number][] = [
   ["m", 60_000],
 ];
 
-/** A duration in its largest unit only: "23h". */
+/** Returns a duration in its largest unit only: "23h". */
 function shortDuration(durationMs: number): string {
   if (durationMs < -1000) return "<invalid>";
   const unit = UNITS.find(([, ms]) => durationMs >= ms);

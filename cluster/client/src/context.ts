@@ -81,8 +81,8 @@ export const isMultiHost = ({ stateDir }: Settings): boolean =>
   stateDir === HOST_STATE_DIR || stateDir === realPath(HOST_STATE_DIR);
 
 /**
- * On a control plane host set up by `flotilla init` or `join`, its cluster is the default.
- * `flotilla up` clusters need --name there.
+ * Whether a command is meant for this host's multi-host cluster. On a control plane host set up by
+ * `flotilla init` or `join`, its cluster is the default. `flotilla up` clusters need --name there.
  */
 export async function targetsHostCluster(
   options: CommonOptions,

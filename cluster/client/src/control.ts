@@ -66,14 +66,20 @@ export class Control {
     this.channel = channel;
   }
 
-  /** @throws ControlError */
+  /**
+   * Calls a unary method of flotillad.
+   * @throws ControlError
+   */
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     return this.channel.call(method, request).catch((error) => {
       throw toControlError(error);
     });
   }
 
-  /** @throws ControlError */
+  /**
+   * Calls a streaming method of flotillad, and yields its replies.
+   * @throws ControlError
+   */
   async *replies<Q, R>(method: ServerStreamMethod<Q, R>, request: Q): AsyncGenerator<R, void> {
     try {
       yield* this.channel.replies(method, request);

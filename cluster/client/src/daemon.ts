@@ -20,8 +20,8 @@ import { isCluster } from "./select-cluster.ts";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
 /**
- * On an overloaded host, flotillad may need more than a minute to start. An early exit is detected
- * immediately.
+ * How long to wait for flotillad to start. On an overloaded host, flotillad may need more than a
+ * minute to start. An early exit is detected immediately.
  */
 const START_TIMEOUT_MS = 180_000;
 

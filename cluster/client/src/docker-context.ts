@@ -11,7 +11,7 @@ type DockerEnvironment = Pick<
   "home" | "dockerHost" | "dockerContext" | "dockerConfig"
 >;
 
-/** The directory with Docker's config.json and its contexts. */
+/** Returns the directory with Docker's config.json and its contexts. */
 export const dockerConfigDir = ({ dockerConfig, home }: DockerEnvironment): string =>
   dockerConfig ?? join(home, ".docker");
 

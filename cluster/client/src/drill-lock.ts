@@ -9,7 +9,10 @@ type Cluster = Pick<Settings, "stateDir">;
 
 export const isLocked = ({ stateDir }: Cluster): boolean => existsSync(getLockFile(stateDir));
 
-/** @throws DrillLockedError */
+/**
+ * Checks that no drill has locked the cluster.
+ * @throws DrillLockedError
+ */
 export function checkUnlocked(cluster: Cluster): void {
   if (isLocked(cluster)) throw new DrillLockedError();
 }

@@ -14,7 +14,10 @@ export async function fetchDashboard(link: string, path: string): Promise<string
   return text;
 }
 
-/** `fetch` reports a failed connection as a TypeError, which would look like a bug. */
+/**
+ * Sends a request to the dashboard. `fetch` reports a failed connection as a TypeError, which would
+ * look like a bug.
+ */
 function request(url: string | URL, options: RequestInit): Promise<Response> {
   return fetch(url, options).catch((error: Error) => {
     const reason = errorMessage(error.cause ?? error);

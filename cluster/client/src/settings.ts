@@ -17,7 +17,7 @@ export interface HostEnvironment {
   dockerContext?: string;
   /** Value of DOCKER_CONFIG, the directory of Docker's config.json. */
   dockerConfig?: string;
-  /** Empty values are passed too, so that flotillad clears earlier ones. */
+  /** The proxy variables. Empty values are passed too, so that flotillad clears earlier ones. */
   proxies: Record<"HTTPS_PROXY" | "HTTP_PROXY" | "NO_PROXY", string>;
   path: string;
   /** Variables that set flags of flotillad, such as FLOTILLAD_BIND_ADDRESS. */
@@ -122,8 +122,9 @@ function listReadableClusters(dir: string): string[] {
 }
 
 /**
- * PATH, KUBECONFIG and Docker's binds can't escape ":", and containerd doesn't escape ",", ":" or
- * "\" in its overlay mount options.
+ * Matches the characters that a state directory's path can't have. PATH, KUBECONFIG and Docker's
+ * binds can't escape ":", and containerd doesn't escape ",", ":" or "\" in its overlay mount
+ * options.
  */
 const UNSUPPORTED_CHARACTER = /[\p{Cc},:\\]/u;
 

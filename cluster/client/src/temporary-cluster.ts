@@ -65,7 +65,7 @@ export interface TemporaryClusterOptions extends TemporaryClusterFlags {
   signal?: AbortSignal;
 }
 
-/** Disposing of it deletes the cluster, unless the user keeps it. */
+/** A running temporary cluster. Disposing of it deletes the cluster, unless the user keeps it. */
 export interface TemporaryCluster extends AsyncDisposable {
   settings: Settings;
   /** The connection to the cluster's flotillad. */
@@ -231,7 +231,10 @@ function findDockerEndpoint({ hostEnv }: Context): string {
   }
 }
 
-/** Resolves to whether the cluster is gone. A failure doesn't change the command's result. */
+/**
+ * Deletes a temporary cluster. Resolves to whether the cluster is gone. A failure doesn't change
+ * the command's result.
+ */
 async function remove(context: Context, settings: Settings): Promise<boolean> {
   try {
     for (const warning of await runRemoval(settings, context.hostEnv)) {

@@ -16,7 +16,9 @@ import {
 } from "yaml";
 
 const BYTE_ORDER_MARK = "\uFEFF";
-/** kubectl reads YAML 1.1, in which strings such as "no" need quotes. */
+/**
+ * The options for writing YAML. kubectl reads YAML 1.1, in which strings such as "no" need quotes.
+ */
 const FORMAT = { compat: "yaml-1.1", lineWidth: 0, indentSeq: false } as const;
 
 type Fields = Record<string, unknown>;
@@ -120,7 +122,10 @@ export class YamlEditor {
     });
   }
 
-  /** If a key is repeated, the last one counts, as it does for kubectl. */
+  /**
+   * Returns the top-level field with this key. If a key is repeated, the last one counts, as it
+   * does for kubectl.
+   */
   private findField(key: string): Pair | undefined {
     return this.parsed.root?.items.findLast((pair) => isScalar(pair.key) && pair.key.value === key);
   }

@@ -34,7 +34,7 @@ export interface FlotilladConfig {
   proxies: Proxies;
   /** The address on which the API and the dashboard listen. */
   bindAddress: string;
-  /** 0: the first free port. */
+  /** The dashboard's port, or 0 for the first free one. */
   dashboardPort: number;
   /**
    * The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty:
@@ -45,7 +45,7 @@ export interface FlotilladConfig {
   dashboardToken: string;
   /** Whether the nodes are the containers of a Compose project, rather than namespaces. */
   hasContainerNodes: boolean;
-  /** With such nodes: the port that Compose publishes for the API. */
+  /** The port that Compose publishes for the API, if the nodes are containers. */
   composeApiPort?: number;
   isRoot: boolean;
   /** The command line of this process. The watchdog uses it to restart flotillad after a crash. */
@@ -159,8 +159,9 @@ export async function createFlotillad(
 const isInContainer = ({ bindAddress }: FlotilladConfig): boolean => bindAddress === "0.0.0.0";
 
 /**
- * In a container, the environment has the addresses of the user's cluster. A temporary cluster
- * takes none of them. Its dashboard has no published port, so the user's dashboard forwards to it.
+ * Adapts the configuration to a temporary cluster. In a container, the environment has the
+ * addresses of the user's cluster. A temporary cluster takes none of them. Its dashboard has no
+ * published port, so the user's dashboard forwards to it.
  */
 function forTemporaryCluster(config: FlotilladConfig): FlotilladConfig {
   const forwardedUrl = `http://${basename(config.stateDir)}.localhost:${config.dashboardPort}`;
@@ -174,8 +175,8 @@ function forTemporaryCluster(config: FlotilladConfig): FlotilladConfig {
 }
 
 /**
- * Compose recreates this container to publish another port, so neither the relay nor any client
- * still uses the old one.
+ * Stores a new API port in the cluster's spec. Compose recreates this container to publish another
+ * port, so neither the relay nor any client still uses the old one.
  */
 function moveApiPort(layout: Layout, apiPort: number): void {
   const state = readState(layout.clusterFile);

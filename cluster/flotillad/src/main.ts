@@ -14,8 +14,8 @@ import { formatReport } from "./doctor/index.ts";
 /** Delay before exiting, so that the response to the last RPC still reaches the CLI. */
 const EXIT_DELAY_MS = 50;
 /**
- * flotillad uses little CPU, but must inject faults and restart components promptly even on a
- * loaded host.
+ * The nice value of flotillad. flotillad uses little CPU, but must inject faults and restart
+ * components promptly even on a loaded host.
  */
 const NICE = -10;
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -90,8 +90,8 @@ const searchPath = (path: string): string =>
   [...new Set([...path.split(":"), ...SYSTEM_PATH.split(":")])].filter(Boolean).join(":");
 
 /**
- * The container image sets flags through variables such as FLOTILLAD_BIND_ADDRESS, because
- * `flotilla` starts flotillad there too.
+ * Adds the flags from environment variables to the arguments. The container image sets flags
+ * through variables such as FLOTILLAD_BIND_ADDRESS, because `flotilla` starts flotillad there too.
  */
 const withEnvironment = (argv: readonly string[]): string[] => [
   ...flagsFromEnvironment(FLAGS, "FLOTILLAD", process.env, argv),

@@ -96,7 +96,7 @@ function hollowGroups({ nodes, census }: StatusReply) {
   });
 }
 
-/** The URL of the Service proxy. Empty until the cluster has found a free port. */
+/** Returns the URL of the Service proxy. Empty until the cluster has found a free port. */
 const servicesUrl = ({ config }: StatusReply): string =>
   config?.servicesPort ? `http://localhost:${config.servicesPort}` : "";
 

@@ -15,7 +15,7 @@ import { DEFAULT_TRACING } from "./tracing.ts";
 
 const DEFAULT_NODE_COUNT = 3;
 const DEFAULT_API_PORT = 6443;
-/** The port in kind's guide. macOS uses 5000 for AirPlay. */
+/** The registry's default port, as in kind's guide. macOS uses 5000 for AirPlay. */
 const DEFAULT_REGISTRY_PORT = 5001;
 
 interface Host {

@@ -13,7 +13,10 @@ import { type ClusterSpec, listCreatedAs, type NodeSpec, withNode } from "./spec
 import { type ClusterRecord, getRole } from "./status.ts";
 
 export interface Change {
-  /** Still contains the nodes in `toRemove`, because they are drained and removed one at a time. */
+  /**
+   * The new spec. It still contains the nodes in `toRemove`, because they are drained and removed
+   * one at a time.
+   */
   spec: ClusterSpec;
   toRemove: string[];
   /** Components that must be restarted because their flags changed. */

@@ -11,11 +11,14 @@ const DEFAULT_GROUPS = [{ name: "pool", max: 5 }];
  */
 export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 
-/** The address (host:port) of the cloud API for nodes and pods. */
+/** Returns the address (host:port) of the cloud API for nodes and pods. */
 export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string =>
   `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
 
-/** @throws SpecError */
+/**
+ * Checks that the zones have valid and distinct names.
+ * @throws SpecError
+ */
 export function validateZones(zones: readonly string[]): void {
   const invalid = zones.find(
     (zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i,

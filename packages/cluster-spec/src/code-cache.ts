@@ -52,7 +52,10 @@ export function copyCodeCache(original: string, copy: string): void {
 
 const getCachePath = (bundle: string) => `${bundle}.${process.version}-${process.arch}.cache`;
 
-/** By default, V8 compiles a function at its first call, so a cache would lack almost all. */
+/**
+ * Compiles a script with all of its functions. By default, V8 compiles a function at its first
+ * call, so a cache would lack almost all.
+ */
 function compileEagerly(source: string, filename: string): Script {
   const v8 = process.getBuiltinModule("node:v8");
   v8.setFlagsFromString("--no-lazy");
@@ -105,7 +108,10 @@ function writeCache(bundle: string, contents: Buffer): void {
   });
 }
 
-/** A component must also start if its cache is missing, or its disk is read-only or full. */
+/**
+ * Runs an action, and returns undefined if a system call fails. A component must also start if its
+ * cache is missing, or its disk is read-only or full.
+ */
 function unlessSystemError<T>(action: () => T): T | undefined {
   try {
     return action();

@@ -139,7 +139,10 @@ export const CONFLICTS: readonly Conflict[] = [
   },
 ];
 
-/** @throws SpecError that names the first two options that can't be combined */
+/**
+ * Checks that a cluster's options can be combined.
+ * @throws SpecError that names the first two options that can't be combined
+ */
 export function checkConflicts(desired: DesiredCluster, circumstances: Circumstances): void {
   const subject = {
     ...mergeDocuments(desired, circumstances.current),
@@ -157,7 +160,10 @@ export function checkConflicts(desired: DesiredCluster, circumstances: Circumsta
 
 const hasEntries = (values: object = {}): boolean => Object.keys(values).length > 0;
 
-/** The load balancer's flags don't count, because it runs outside of the nodes. */
+/**
+ * Whether a document sets flags of any component. The load balancer's flags don't count, because it
+ * runs outside of the nodes.
+ */
 function hasComponentFlags({ flags = {}, nodes = [] }: ClusterDocument): boolean {
   const { [COMPONENTS.relay.field]: _, ...components } = flags;
   return (

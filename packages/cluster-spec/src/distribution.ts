@@ -7,7 +7,7 @@
 import { FLOTILLA_VERSION, GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
 import { type FlagValues, withFlags } from "./flags.ts";
 
-/** In the order in which kubeadm upgrades them. */
+/** The components that a distribution provides, in the order in which kubeadm upgrades them. */
 export const DISTRIBUTED_COMPONENTS = [
   "etcd",
   "kube-apiserver",
@@ -21,7 +21,7 @@ export const NODE_PROGRAMS = ["kubeadm", "kubelet"] as const;
 
 /** Upstream's binaries, installed in a cluster's state directory. */
 export interface Release {
-  /** Such as "1.34.3". */
+  /** The version of Kubernetes, such as "1.34.3". */
   version: string;
   etcdVersion: string;
   directory: string;
@@ -36,8 +36,8 @@ export interface UpstreamSpec {
   sources: string[];
   release: Release;
   /**
-   * Set until an upgrade is complete. `instances` has those that were upgraded, such as "etcd@cp1".
-   * Their releases differ if the upgrade was resumed with another one.
+   * The upgrade in progress, if any. `instances` has the instances that were upgraded, such as
+   * "etcd@cp1". Their releases differ if the upgrade was resumed with another one.
    */
   upgrade?: { release: Release; instances: Record<string, Release> };
 }
@@ -50,7 +50,7 @@ export interface Binary {
 export interface Distribution {
   /** Names the components and their versions, for `flotilla status` and reports. */
   readonly description: string;
-  /** Such as "v1.34.3". */
+  /** The version of Kubernetes, such as "v1.34.3". */
   readonly gitVersion: string;
   readonly capabilities: Capabilities;
   /** The releases that are in use: none for Flotilla's bundles, and more during an upgrade. */
@@ -67,31 +67,36 @@ export interface Distribution {
 
 interface Capabilities {
   /**
-   * Flotilla's code writes the components' manifests and the addons, and so knows their settings.
-   * Otherwise upstream's kubeadm does.
+   * Whether Flotilla's code writes the components' manifests and the addons, and so knows their
+   * settings. Otherwise upstream's kubeadm does.
    */
   ownManifests: boolean;
   /**
-   * The kubelet sets up the pod network, gives claims a file system of their size, and injects disk
-   * faults. Otherwise an addon does the first.
+   * Whether the kubelet sets up the pod network, gives claims a file system of their size, and
+   * injects disk faults. Otherwise an addon does the first.
    */
   ownKubelet: boolean;
-  /** The API server serves flotilla.api.v1. Otherwise its clients use REST. */
+  /** Whether the API server serves flotilla.api.v1. Otherwise its clients use REST. */
   grpcApi: boolean;
-  /** etcd injects faults into its disk, and records its elections. */
+  /** Whether etcd injects faults into its disk, and records its elections. */
   etcdExtensions: boolean;
   /**
-   * The components provision volumes and load balancers, enforce NetworkPolicies and serve resource
-   * metrics. Otherwise addons do.
+   * Whether the components provision volumes and load balancers, enforce NetworkPolicies and serve
+   * resource metrics. Otherwise addons do.
    */
   builtInAddons: boolean;
-  /** A kubelet may register its node with a role. Otherwise flotillad adds it, as kubeadm does. */
+  /**
+   * Whether a kubelet may register its node with a role. Otherwise flotillad adds it, as kubeadm
+   * does.
+   */
   registersRoles: boolean;
   /** Snapshots can be exported and cloned. */
   exports: boolean;
-  /** kube-proxy has a userspace mode, which is its default. */
+  /** Whether kube-proxy has a userspace mode, which is its default. */
   userspaceProxy: boolean;
-  /** kube-proxy combines a configuration file with flags. Upstream's then ignores the flags. */
+  /**
+   * Whether kube-proxy combines a configuration file with flags. Upstream's then ignores the flags.
+   */
   proxyConfigFile: boolean;
 }
 
@@ -177,7 +182,10 @@ export const formatInstance = (component: string, node?: string): string =>
 export const describeRelease = ({ version, etcdVersion }: Release): string =>
   `Kubernetes ${version} and etcd ${etcdVersion}`;
 
-/** Upstream's API server has no defaults that yield to a user's audit flags. */
+/**
+ * Expands --default-audit into upstream's audit flags. Upstream's API server has no defaults that
+ * yield to a user's audit flags.
+ */
 function expandDefaultAudit(arg: string): string[] {
   const [, settings] = /^--default-audit=(.*)/.exec(arg) ?? [];
   return settings?.split(",").map((pair) => `--audit-${pair}`) ?? [arg];
@@ -228,7 +236,10 @@ function createUpstream({ release, upgrade }: UpstreamSpec, isBlank: boolean): D
 
 /** The part of a cluster's spec that selects its distribution. */
 export interface DistributionSpec {
-  /** Undefined if the cluster runs Flotilla's components. */
+  /**
+   * The upstream release that the cluster runs. Undefined if the cluster runs Flotilla's
+   * components.
+   */
   upstream?: UpstreamSpec;
   blank?: object;
 }

@@ -40,8 +40,8 @@ export interface Shortcut {
 }
 
 /**
- * A tenth of the defaults would be too short: a leader on a small, busy host may stall for more
- * than a second, and would lose its lease.
+ * The leader election flags for fast failover. A tenth of the defaults would be too short: a leader
+ * on a small, busy host may stall for more than a second, and would lose its lease.
  */
 const LEASES = {
   "leader-elect-lease-duration": ["15s", "4s"],
@@ -254,8 +254,9 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
 }
 
 /**
- * A boolean flag is faster if it is on, and a duration or a number of seconds if it is shorter. A
- * default of 0 means that there is no limit.
+ * Whether a flag's value makes failover faster than upstream's default. A boolean flag is faster if
+ * it is on, and a duration or a number of seconds if it is shorter. A default of 0 means that there
+ * is no limit.
  */
 function isFaster(value: string, upstream: string): boolean {
   if (upstream === "false") return /^(1|t|true)$/i.test(value);

@@ -9,8 +9,8 @@ import { resolveSource } from "./releases.ts";
 import { MAX_NODE_PORTS, SpecError } from "./spec.ts";
 
 /**
- * Each parser returns the field's value, or null to remove the field. It throws a SpecError that
- * says what to write instead.
+ * The parsers of flag values, by syntax. Each parser returns the field's value, or null to remove
+ * the field. It throws a SpecError that says what to write instead.
  */
 const PARSERS = {
   componentFlags: parseComponentFlag,
@@ -26,7 +26,10 @@ const PARSERS = {
 
 export type FlagSyntax = keyof typeof PARSERS;
 
-/** @throws SpecError that names the invalid flag */
+/**
+ * Converts the flags of `flotilla up` into a patch of the cluster's document.
+ * @throws SpecError that names the invalid flag
+ */
 export function createPatchFromFlags(flags: ClusterFlags): ClusterPatch {
   const patch = {};
   for (const { path, flagKey, syntax } of CLUSTER_FIELDS) {

@@ -74,9 +74,9 @@ const GROWING = new Set([
   "kube-proxy",
 ]);
 /**
- * With more than this many nodes, their old generation is multiplied by the factor. More requests
- * are in flight too, and they must not outlive the young generation. A change restarts the
- * components, so there are few steps.
+ * The heap sizes of the `GROWING` components. With more than `nodes` nodes, their old generation is
+ * multiplied by `factor`. More requests are in flight too, and they must not outlive the young
+ * generation. A change restarts the components, so there are few steps.
  */
 const HEAP_STEPS = [
   { nodes: 2000, factor: 8, youngMb: 64 },
@@ -146,8 +146,8 @@ const BUNDLE: Record<string, string> = {
 export const getBundlePath = (component: string): string => BUNDLE[component] ?? component;
 
 /**
- * `node … <dist>/<component>.mjs`, with a small heap, since dozens of these share one host. Most
- * other V8 flags would make V8 reject the code caches of the bundle and of Node.js itself.
+ * Returns `node … <dist>/<component>.mjs`, with a small heap, since dozens of these share one host.
+ * Most other V8 flags would make V8 reject the code caches of the bundle and of Node.js itself.
  */
 export function nodeCommand(install: Install, component: string): string[] {
   const bundle = getBundlePath(component);

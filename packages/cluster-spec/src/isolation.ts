@@ -63,7 +63,10 @@ export function parseEgressRule(text: string): EgressRule {
   return { kind: "name", name, port };
 }
 
-/** @throws SpecError if a rule is invalid, or if there are too many */
+/**
+ * Validates the values of --allow-egress.
+ * @throws SpecError if a rule is invalid, or if there are too many
+ */
 export function validateEgressRules(allowedEgress: readonly string[]): void {
   if (allowedEgress.length > MAX_RULES) {
     throw new SpecError(`--allow-egress can be given at most ${MAX_RULES} times`);
@@ -72,7 +75,10 @@ export function validateEgressRules(allowedEgress: readonly string[]): void {
   for (const text of allowedEgress) parseEgressRule(text);
 }
 
-/** @throws SpecError if no packet to an allowed address could ever leave this network */
+/**
+ * Checks the allowed destinations against the cluster's network.
+ * @throws SpecError if no packet to an allowed address could ever leave this network
+ */
 export function checkIsolation({ allowedEgress }: Isolation, network: Network): void {
   const hostCidrs = listHostCidrs(network);
 

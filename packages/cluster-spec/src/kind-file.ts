@@ -242,7 +242,10 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   return { text: translated, notes: [...notes] };
 }
 
-/** As in kind, JSON patches apply after merge patches. */
+/**
+ * Parses the kubeadm patches of a cluster or a node. As in kind, JSON patches apply after merge
+ * patches.
+ */
 const patchesOf = (
   { kubeadmConfigPatches = [], kubeadmConfigPatchesJSON6902 = [] }: Patches,
   prefix: string,
@@ -257,7 +260,8 @@ const patchesOf = (
 ];
 
 /**
- * kind's own images only select the version of Kubernetes.
+ * Returns the version of Kubernetes that the nodes' images select. kind's own images only select
+ * the version of Kubernetes.
  * @returns undefined if that is the one whose API Flotilla serves
  */
 function findUpstreamVersion(nodes: readonly KindNode[], errors: FieldErrors): string | undefined {

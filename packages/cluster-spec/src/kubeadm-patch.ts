@@ -5,11 +5,11 @@ import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
 
 /** What an entry of kind's `kubeadmConfigPatches` sets. */
 export interface KubeadmPatch {
-  /** The kind of kubeadm configuration that it applies to. */
+  /** The kind of kubeadm configuration that the patch applies to. */
   kind: string;
   /** Flags by name, for each component's field below `flags` in a cluster file. */
   flags: Record<string, object>;
-  /** These two are for the node that the patch applies to. */
+  /** The kubelet's flags. Like `taints`, they are for the node that the patch applies to. */
   kubeletFlags?: object;
   taints?: unknown;
   certSANs?: unknown;
@@ -21,7 +21,10 @@ export interface KubeadmPatch {
 /** Puts a field's value into the patch. Returns what it should have been, if it is invalid. */
 type Setter = (patch: KubeadmPatch, value: unknown) => string | undefined;
 
-/** kubeadm's v1beta3 has a map of flags, and v1beta4 a list of names and values. */
+/**
+ * Returns a setter for a field with extra arguments. kubeadm's v1beta3 has a map of flags, and
+ * v1beta4 a list of names and values.
+ */
 const fromArgs =
   (set: (patch: KubeadmPatch, flags: Record<string, unknown>) => void): Setter =>
   (patch, value) => {
@@ -57,7 +60,7 @@ const controlPlaneFields = (field: string, component: string): Record<string, Se
   },
 });
 
-/** The cluster sets the flag, and to the address that Prometheus' users ask for. */
+/** The etcd flag and value that Prometheus' users ask for. The cluster already sets them. */
 const ETCD_METRICS = ["listen-metrics-urls", "http://0.0.0.0:2381"] as const;
 
 const NODE_FIELDS = {

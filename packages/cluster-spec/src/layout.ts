@@ -14,8 +14,8 @@ export interface Layout {
   /** Whether a command such as `flotilla check` has created the cluster for its own use. */
   isTemporary: boolean;
   /**
-   * Unique per cluster on this host. The name isn't, because FLOTILLA_HOME can differ between users
-   * and shells.
+   * An ID that is unique per cluster on this host. The name isn't, because FLOTILLA_HOME can differ
+   * between users and shells.
    */
   id: string;
   /** Name of the cgroup that contains all containers of the cluster, in every cgroup hierarchy. */
@@ -87,7 +87,7 @@ export interface NodeLayout {
   etcdData: string;
   kubelet: string;
   cri: string;
-  /** Has a directory for each volume of the default StorageClass. */
+  /** Directory with a subdirectory for each volume of the default StorageClass. */
   volumes: string;
   podLogs: string;
   logs: string;

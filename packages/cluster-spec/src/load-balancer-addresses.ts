@@ -2,8 +2,8 @@ import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
 import { addressIn, getNodeAddresses, type Network } from "./network.ts";
 
 /**
- * The first and the last address that Services of type LoadBalancer get, for each IP family of the
- * cluster.
+ * Returns the first and the last address that Services of type LoadBalancer get, for each IP family
+ * of the cluster.
  */
 function rangesOf(network: Network): [first: string, last: string][] {
   const [first, last] = [200, 250].map((n) =>
@@ -12,7 +12,9 @@ function rangesOf(network: Network): [first: string, last: string][] {
   return first!.map((address, i) => [address, last![i]!]);
 }
 
-/** The addresses in the node subnet for LoadBalancer Services. The relay listens on them. */
+/**
+ * Returns the addresses in the node subnet for LoadBalancer Services. The relay listens on them.
+ */
 export const loadBalancerAddresses = (network: Network): string[] =>
   rangesOf(network).flatMap((range) => {
     const [first, last] = range.map((address) => parseIp(address)!);
@@ -22,7 +24,9 @@ export const loadBalancerAddresses = (network: Network): string[] =>
     );
   });
 
-/** The same addresses in the format of the controller manager's flag. */
+/**
+ * Returns the addresses for LoadBalancer Services in the format of the controller manager's flag.
+ */
 export const loadBalancerRanges = (network: Network): string =>
   rangesOf(network)
     .map((range) => range.join("-"))

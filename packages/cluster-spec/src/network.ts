@@ -18,9 +18,10 @@ export interface Ranges {
  */
 export interface Network extends Ranges {
   /**
-   * Always an IPv4 /24. The gateway is .1, control plane nodes start at .11 and workers at .21;
-   * .200 to .250 are for LoadBalancer Services, and .254 is the host. IPv6 addresses have the same
-   * digits (`toIpv6`). In IPv6-only clusters, etcd and flotillad still use IPv4 between nodes.
+   * The nodes' subnet. Always an IPv4 /24. The gateway is .1, control plane nodes start at .11 and
+   * workers at .21; .200 to .250 are for LoadBalancer Services, and .254 is the host. IPv6
+   * addresses have the same digits (`toIpv6`). In IPv6-only clusters, etcd and flotillad still use
+   * IPv4 between nodes.
    */
   nodeSubnet: string;
   /** The IPv6 CIDRs of a dual-stack cluster, in which IPv6 is the secondary family. */
@@ -70,7 +71,7 @@ export const listAllRanges = (network: Network): string[] => [
 export const rangesText = ({ ipv6, ...first }: Network, range: keyof Ranges): string =>
   [first[range], ...(ipv6 ? [ipv6[range]] : [])].join(",");
 
-/** The nth address of a CIDR; 0 is the first. */
+/** Returns the nth address of a CIDR; 0 is the first. */
 export const addressIn = (cidr: string, n: number): string => addressAt(parseCidr(cidr)!, n);
 
 const inFamily = (address: string, family: IpFamily): string =>
@@ -83,11 +84,13 @@ const inFamily = (address: string, family: IpFamily): string =>
 export const getNodeAddresses = (network: Network, address: string): string[] =>
   getFamilies(network).map((family) => inFamily(address, family));
 
-/** The address of the router between nodes, which is also the API servers' load balancer. */
+/**
+ * Returns the address of the router between nodes, which is also the API servers' load balancer.
+ */
 export const getGateway = (network: Network, family = getFamilies(network)[0]!): string =>
   inFamily(addressIn(network.nodeSubnet, 1), family);
 
-/** The address at which nodes and pods reach the host: `host.flotilla.internal`. */
+/** Returns the address at which nodes and pods reach the host: `host.flotilla.internal`. */
 export const getHostAddress = (network: Network, family = getFamilies(network)[0]!): string =>
   inFamily(addressIn(network.nodeSubnet, 254), family);
 
@@ -103,7 +106,7 @@ export function toIpv6(address: string): string {
   return addressIn(`fd00:${a}:${b}:${c}::${d}/128`, 0);
 }
 
-/** The IPv6 counterpart of a node subnet: fd00:172:30::/64. */
+/** Returns the IPv6 counterpart of a node subnet: fd00:172:30::/64. */
 export const ipv6NodeSubnet = (nodeSubnet: string): string =>
   `${toIpv6(addressIn(nodeSubnet, 0))}/64`;
 

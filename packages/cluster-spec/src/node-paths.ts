@@ -7,7 +7,7 @@ export const NODE_PATHS: NodeLayout = nodeLayout("/");
 
 /** Where a node that shares its host with others has Flotilla's own files. They are read-only. */
 export const FLOTILLA_PATHS = {
-  /** These two have all the others. */
+  /** Flotilla's installation. All other paths are below this directory or the next one. */
   installation: "/opt/flotilla",
   run: "/run/flotilla",
   releases: "/opt/flotilla/releases",
@@ -15,20 +15,22 @@ export const FLOTILLA_PATHS = {
   programs: "/opt/flotilla/programs",
   /** The commands of the components' images, such as kube-apiserver. */
   commands: "/opt/flotilla/commands",
-  /** The same directories as in `Layout`. */
+  /** The registered images. This and the following directories are the same as in `Layout`. */
   images: "/run/flotilla/images",
   imageStore: "/run/flotilla/image-store",
   shared: "/run/flotilla/shared",
   nodeTools: "/run/flotilla/node",
   /** On control plane nodes in the cloud: the credentials of the cluster autoscaler. */
   autoscaler: "/run/flotilla/autoscaler",
-  /** The only writable one. It has empty lock files. */
+  /**
+   * The empty lock files that limit concurrent container starts. Only this directory is writable.
+   */
   starts: "/run/flotilla/starts",
 } as const;
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Flotilla's installation on such a node. */
+/** Flotilla's installation on a node that shares its host with others. */
 export const NODE_INSTALL: Install = {
   node: `${FLOTILLA_PATHS.installation}/bin/node`,
   dist: `${FLOTILLA_PATHS.installation}/dist`,

@@ -8,7 +8,10 @@ const OLDEST_MINOR = 32;
 const OLDEST_ETCD_MINOR = 4;
 /** How many minor versions an API server may be ahead of a kubelet. */
 const MAX_KUBELET_SKEW = 3;
-/** Earlier ones may have stored a promoted member as a learner, on which 3.6 fails to start. */
+/**
+ * The oldest patch release of etcd 3.5 that can be upgraded to 3.6. Earlier ones may have stored a
+ * promoted member as a learner, on which 3.6 fails to start.
+ */
 const OLDEST_ETCD_PATCH_BEFORE_3_6 = 20;
 const REGISTRY = "registry.k8s.io";
 
@@ -28,7 +31,10 @@ export const hasSameMinors = (a: Versions, b: Versions): boolean =>
 export const resolveSource = (text: string, directory: string): string =>
   /^v?\d+(\.\d+)+(-[\w.]+)?$/.test(text) ? text.replace(/^v/, "") : resolve(directory, text);
 
-/** @throws SpecError unless Flotilla's nodes can run this version of Kubernetes */
+/**
+ * Validates a version of Kubernetes.
+ * @throws SpecError unless Flotilla's nodes can run this version of Kubernetes
+ */
 export function requireSupportedVersion(version: string): void {
   if (!/^1\.\d+\.\d+/.test(version)) {
     throw new SpecError(`"${version}" is not a complete version of Kubernetes, such as 1.34.3`);
@@ -45,7 +51,10 @@ export function requireSupportedVersion(version: string): void {
   }
 }
 
-/** @throws SpecError */
+/**
+ * Checks that a version of etcd is supported.
+ * @throws SpecError
+ */
 export function requireSupportedEtcd(version: string): void {
   if (!version.startsWith("3.") || getMinor(version) < OLDEST_ETCD_MINOR) {
     throw new SpecError(`etcd ${version} is not supported; use 3.${OLDEST_ETCD_MINOR} or later`);
@@ -58,7 +67,10 @@ export function getOfficialImage(component: string, version: string): string {
   return formatOfficialImage(component, component === "etcd" ? etcdVersion : version);
 }
 
-/** @param version the component's own */
+/**
+ * Returns the name of a component's official image.
+ * @param version the component's own
+ */
 export const formatOfficialImage = (component: string, version: string): string =>
   `${REGISTRY}/${component}:${component === "etcd" ? `${version}-0` : `v${version}`}`;
 

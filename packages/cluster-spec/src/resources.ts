@@ -4,7 +4,10 @@ import type { ClusterSpec, NodeResources, NodeSpec, Role } from "./spec.ts";
 export const RESOURCE_NAMES = ["cpu", "memory", "disk"] as const;
 export type ResourceName = (typeof RESOURCE_NAMES)[number];
 
-/** With less, a node's own components don't start, or leave nothing for pods. */
+/**
+ * The minimum resources of a node, by role. With less, a node's own components don't start, or
+ * leave nothing for pods.
+ */
 const MINIMUM: Record<Role, Required<NodeResources>> = {
   "control-plane": { cpu: "500m", memory: "768Mi", disk: "512Mi" },
   worker: { cpu: "100m", memory: "384Mi", disk: "128Mi" },

@@ -37,7 +37,7 @@ export type Settings = Omit<ClusterDocument, (typeof RESOLVED_FIELDS)[number]>;
  */
 export interface ClusterSpec extends Settings, DistributionSpec {
   name: string;
-  /** Control plane nodes first, then workers in the order in which they joined. */
+  /** The real nodes: control plane nodes first, then workers in the order in which they joined. */
   nodes: NodeSpec[];
   /** The pools of hollow nodes. Their nodes are not in `nodes`. */
   hollowPools?: HollowPool[];
@@ -46,7 +46,7 @@ export interface ClusterSpec extends Settings, DistributionSpec {
    * processes.
    */
   runtime: Runtime;
-  /** "fast" turns on the shortcuts in `failover.ts`. */
+  /** The failover mode. "fast" turns on the shortcuts in `failover.ts`. */
   failover: Failover;
   /** Where the control plane and the kubelets send their spans. Undefined if tracing is off. */
   tracing?: TracingSettings;
@@ -76,7 +76,9 @@ export interface ClusterSpec extends Settings, DistributionSpec {
   disableDefaultCNI?: true;
   /** Set if the nodes start without a cluster, and users run kubeadm on them. It never changes. */
   blank?: {
-    /** As in `multiHost`. Only the spec that kubeadm builds has it. */
+    /**
+     * Stable address (host:port) of the control plane. Only the spec that kubeadm builds has it.
+     */
     controlPlaneEndpoint?: string;
   };
   /**
@@ -108,7 +110,9 @@ export interface NodeSpec {
   name: string;
   /** What the node was created as. `getRole` returns what it is. */
   role: Role;
-  /** Its IPv4 address in the node subnet. `getNodeAddresses` returns the Node's addresses. */
+  /**
+   * The node's IPv4 address in the node subnet. `getNodeAddresses` returns the Node's addresses.
+   */
   address: string;
   /** Labels that the kubelet registers its node with, in addition to the label for the role. */
   labels?: Record<string, string>;
@@ -119,7 +123,10 @@ export interface NodeSpec {
   /** The keys of `mounts` that pods can only read. */
   readOnlyMounts?: string[];
   ports?: PortMapping[];
-  /** They take precedence over `ClusterSpec.nodeResources`. `getResources` combines both. */
+  /**
+   * The node's own resources. They take precedence over `ClusterSpec.nodeResources`. `getResources`
+   * combines both.
+   */
   resources?: NodeResources;
   /**
    * Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers`
@@ -150,15 +157,24 @@ export class SpecError extends Error {
 }
 
 export const MAX_CONTROL_PLANES = 7;
-/** Workers have the addresses .21 to .199 of the node subnet. */
+/** The maximum number of workers. Workers have the addresses .21 to .199 of the node subnet. */
 export const MAX_WORKERS = 179;
-/** What one pod subnet has room for. Upstream supports 5,000 nodes. */
+/**
+ * The maximum number of hollow nodes, which is what one pod subnet has room for. Upstream supports
+ * 5,000 nodes.
+ */
 export const MAX_HOLLOW_NODES = 8192;
 export const MAX_NODE_PORTS = 100;
-/** Beyond this, lease renewals alone would overload the control plane. */
+/**
+ * The maximum rate of node lease renewals. Beyond this, lease renewals alone would overload the
+ * control plane.
+ */
 const MAX_RENEWALS_PER_SECOND = 1000;
 
-/** @throws SpecError that names the invalid flag and its allowed values */
+/**
+ * Validates a complete spec.
+ * @throws SpecError that names the invalid flag and its allowed values
+ */
 export function validateSpec(spec: ClusterSpec): void {
   if (!/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(spec.name)) {
     throw new SpecError(
@@ -170,7 +186,10 @@ export function validateSpec(spec: ClusterSpec): void {
   if (spec.blank) checkBlankMounts(spec);
 }
 
-/** `kubeadm reset` empties these, and flotillad can't read a node's certificates through a mount. */
+/**
+ * Rejects mounts that conflict with the directories that `kubeadm reset` empties. Besides,
+ * flotillad can't read a node's certificates through a mount.
+ */
 function checkBlankMounts({ nodes }: ClusterSpec): void {
   const { pki, manifests, kubelet, etcdData } = NODE_PATHS;
 
@@ -213,7 +232,10 @@ function checkHollowNodes(spec: ClusterSpec): void {
   }
 }
 
-/** @throws SpecError */
+/**
+ * Validates the numbers of control plane nodes and workers.
+ * @throws SpecError
+ */
 export function checkCounts(controlPlanes: number, workers: number): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes < 1 || controlPlanes > MAX_CONTROL_PLANES) {
     throw new SpecError(
@@ -231,7 +253,7 @@ export const apiServiceAddress = (spec: ClusterSpec): string =>
   addressIn(spec.network.serviceSubnet, 1);
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
-/** The node's primary InternalIP. */
+/** Returns the node's primary InternalIP. */
 export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string =>
   getNodeAddresses(spec.network, node.address)[0]!;
 
@@ -268,7 +290,7 @@ export function withNode(
   return [...nodes, { ...more, name, role, address }];
 }
 
-/** The prefix of a /24: "172.30.0." */
+/** Returns the prefix of a /24: "172.30.0." */
 const subnetOf = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
 
 /** Moves nodes to another subnet, keeping the last octet of their addresses. */
@@ -298,7 +320,7 @@ export const listCreatedAs = (spec: Pick<ClusterSpec, "nodes">, role: Role): Nod
 export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
 /**
- * The duration of a node's lease. Hollow nodes need that of the kubelets, because the node
+ * Returns the duration of a node's lease. Hollow nodes need that of the kubelets, because the node
  * lifecycle controller expects it.
  */
 export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
@@ -306,7 +328,7 @@ export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
     { ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ??
       40,
   );
-/** The number of all nodes, real and hollow. */
+/** Returns the number of all nodes, real and hollow. */
 export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number =>
   spec.nodes.length + getHollowCount(spec);
 

@@ -9,7 +9,10 @@ import type { ClusterSpec } from "./spec.ts";
 
 type TracedSpec = Pick<ClusterSpec, "tracing" | "network">;
 
-/** Unlike a single component, a cluster samples everything by default, and sends it to the host. */
+/**
+ * The default tracing settings. Unlike a single component, a cluster samples everything by default,
+ * and sends it to the host.
+ */
 export const DEFAULT_TRACING: TracingSettings = {
   endpoint: `${HOST_NAME}:4317`,
   samplingRatePerMillion: MILLION,
@@ -22,7 +25,10 @@ export const READS_TRACING_FILE: readonly string[] = [
   "kube-scheduler",
 ];
 
-/** It doesn't have the usual name tracing.yaml, under which a user may have a file of their own. */
+/**
+ * Returns the path of a node's tracing configuration. It doesn't have the usual name tracing.yaml,
+ * under which a user may have a file of their own.
+ */
 export const tracingFile = (layout: NodeLayout): string =>
   join(layout.kubernetes, "flotilla-tracing.yaml");
 

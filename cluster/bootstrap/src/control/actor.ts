@@ -29,6 +29,7 @@ export class HostActor {
   }
 
   /**
+   * Runs a lifecycle action on a target.
    * @param target as `flotilla kill` takes it, such as "etcd@berlin", or "pod/default/web-1"
    * @throws UsageError
    */

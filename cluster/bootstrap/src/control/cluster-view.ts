@@ -24,7 +24,7 @@ const FAULT_CAPABILITIES: readonly FaultCapability[] = [
   "volume",
 ];
 
-/** An agent waits up to two seconds for its container runtime. */
+/** Timeout for a status request. An agent waits up to two seconds for its container runtime. */
 const STATUS_TIMEOUT_MS = 3000;
 
 /** Reads the cluster's current state and resolves targets to hosts. */
@@ -98,7 +98,8 @@ export class ClusterView {
   };
 
   /**
-   * Only asks the agents of known hosts, so that a paused API server or etcd member can be resumed.
+   * Resolves a target without the API. Only asks the agents of known hosts, so that a paused API
+   * server or etcd member can be resumed.
    */
   private async findWithoutApi(text: string): Promise<Target<Component>> {
     const leaders = { "kube-scheduler": "", "kube-controller-manager": "", etcd: "" };

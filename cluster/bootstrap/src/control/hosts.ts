@@ -69,13 +69,13 @@ export class Hosts {
     return items;
   }
 
-  /** The hosts of the last list. */
+  /** Returns the hosts of the last list. */
   all(): HostNode[] {
     return [...this.known.values()];
   }
 
   /**
-   * The API is only asked about a host that isn't known yet.
+   * Returns the host with this name. The API is only asked about a host that isn't known yet.
    * @throws UsageError if there is no such host
    */
   async find(name: string): Promise<HostNode> {

@@ -20,7 +20,10 @@ export interface ClusterSnapshot {
 type NodeSummary = StatusReply["nodes"][number];
 type Component = StatusReply["components"][number];
 
-/** If a kubelet stops reporting, there is no way to know from here whether its host is running. */
+/**
+ * Returns a node's state according to its Ready condition. If a kubelet stops reporting, there is
+ * no way to know from here whether its host is running.
+ */
 function stateOf({ status }: Node): string {
   const ready = status?.conditions?.find(({ type }) => type === "Ready")?.status;
   return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
@@ -35,7 +38,10 @@ export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
     runtime: node.status?.nodeInfo?.containerRuntimeVersion?.split("://")[0] ?? "",
   }));
 
-/** Static pods have the label `component`, and addons `k8s-app`. */
+/**
+ * Returns the name of a system pod's component. Static pods have the label `component`, and addons
+ * `k8s-app`.
+ */
 const nameOf = ({ metadata }: Pod): string | undefined =>
   metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 

@@ -6,7 +6,7 @@ import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 export class MultiHostCluster implements AnyCluster {
   readonly serviceProxy = undefined;
   readonly state = { desired: "running" } as const;
-  /** `nodes` holds the result of the last poll. */
+  /** The part of a spec that the dashboard needs. `nodes` holds the result of the last poll. */
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "nodes"> = {
     name: "kubernetes",
     apiPort: 6443,

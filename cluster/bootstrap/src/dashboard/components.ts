@@ -9,7 +9,10 @@ import type { MultiHostCluster } from "./cluster.ts";
 
 const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-plane" };
 
-/** Kubelets renew their Lease every ten seconds, so this is two missed renewals. */
+/**
+ * How long a node may go without a heartbeat. Kubelets renew their Lease every ten seconds, so this
+ * is two missed renewals.
+ */
 const HEARTBEAT_TIMEOUT_MS = 25_000;
 
 /**

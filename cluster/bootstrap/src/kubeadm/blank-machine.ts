@@ -18,7 +18,10 @@ import { leaveEtcd, removePods } from "../reset.ts";
 
 const KUBELET_PORT = 10250;
 
-/** A node of `flotilla up --blank`. Its runtime and the components' images are already there. */
+/**
+ * Returns the `Machine` for a node of `flotilla up --blank`. Its runtime and the components' images
+ * are already there.
+ */
 export function createBlankMachine(deps: CommandDeps, node: KubeadmNode): Machine {
   const { name, spec } = node;
   const { address } = spec.nodes.find((each) => each.name === name)!;

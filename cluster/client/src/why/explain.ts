@@ -16,7 +16,7 @@ import { censusIfLarge, readSnapshot } from "./read.ts";
 export interface ExplainDeps {
   readonly clock: Clock;
   readonly api: ApiClient;
-  /** For API discovery. */
+  /** The REST client for API discovery. */
   readonly rest: Parameters<typeof findKind>[0];
 }
 
@@ -75,9 +75,7 @@ export async function explainTarget(
   return { snapshot, found: explain({ kind: type.kind, ...object }, snapshot), warnings: [] };
 }
 
-/**
- * The explanations of a large cluster are examples. These sentences say how much they stand for.
- */
+/** Returns sentences with the totals of a large cluster, whose explanations are only examples. */
 function totalsOf({ groups, unreadyPodCount, unreadyPods }: Census): string[] {
   const nodes = groups
     .filter(({ nodes, ready }) => ready < nodes)

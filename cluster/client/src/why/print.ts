@@ -85,6 +85,6 @@ function evidenceText(
   return `${messages[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
 }
 
-/** The message for a healthy object or cluster. */
+/** Returns the message for a healthy object or cluster. */
 export const healthyMessage = (language: Language, isCluster: boolean): string =>
   MESSAGES[language][isCluster ? "healthy" : "nothing"];

@@ -20,13 +20,19 @@ import type { ApiClient, ListOptions } from "@flotilla/client";
 import { NEEDED } from "@flotilla/explain";
 import type { Census } from "@flotilla/rpc/control";
 
-/** A workload with more pods is explained by the examples in the census. */
+/**
+ * The maximum number of pods to read for one workload. A workload with more pods is explained by
+ * the examples in the census.
+ */
 const MAX_WORKLOAD_PODS = 500;
 const MAX_NODES = 50;
 const SAMPLED: readonly ResourceType[] = [Pods, Nodes, Events];
-/** The rules find the most frequent warnings in the pods' conditions too. */
+/**
+ * The field selector for warnings. It omits the most frequent ones, which the rules also find in
+ * the pods' conditions.
+ */
 const WARNINGS = "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling";
-/** Pods and nodes cause nearly all normal events. */
+/** The field selector for normal events. It omits those of pods and nodes, which are nearly all. */
 const NORMAL_EVENTS = "type=Normal,involvedObject.kind!=Pod,involvedObject.kind!=Node";
 
 /**

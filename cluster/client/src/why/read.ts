@@ -25,7 +25,10 @@ import { type Control, ControlError } from "../control.ts";
 import { readSample } from "./read-sample.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The pods of a Service usually run the same workload, so only a few are inspected. */
+/**
+ * How many pods to inspect for each Service. The pods of a Service usually run the same workload,
+ * so only a few are inspected.
+ */
 const PODS_PER_SERVICE = 3;
 
 type Kinds = Map<string, KubeObject[]>;
@@ -144,7 +147,10 @@ async function socketsOf(
   });
 }
 
-/** Components of a stopped node are omitted, since the node's state explains theirs. */
+/**
+ * Returns the states of the components. Components of a stopped node are omitted, since the node's
+ * state explains theirs.
+ */
 function componentStatesOf({
   nodes,
   components,

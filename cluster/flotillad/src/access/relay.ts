@@ -20,7 +20,10 @@ import { type Driver, getMirrorAddress } from "../nodes/index.ts";
 
 const FIRST_FLAG = "--listen-fd=3";
 
-/** Any blank node may become a control plane node. Its health checks tell, without a restart. */
+/**
+ * Returns the nodes behind the API's load balancer. Any blank node may become a control plane node.
+ * Its health checks tell, without a restart.
+ */
 const listBackends = (cluster: ClusterRecord): NodeSpec[] =>
   cluster.spec.blank
     ? cluster.spec.nodes.filter((node) => getRole(cluster, node) !== "other-cluster")

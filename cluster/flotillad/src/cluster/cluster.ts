@@ -86,7 +86,7 @@ const PROXY_WAIT_MS = 30_000;
 const PROXY_HEALTH_PORT = 10256;
 
 export interface ClusterDeps extends ProvisionerDeps {
-  /** Undefined if the gateway and the nodes already have one. */
+  /** The cluster's link to the outside. Undefined if the gateway and the nodes already have one. */
   uplink: Uplink | undefined;
   /** The address at which the API and the port for Services listen on the host. */
   bindAddress: string;
@@ -118,7 +118,7 @@ export class Cluster {
    */
   private readonly prepared = new Set<string>();
   private readonly adopting = new Set<string>();
-  /** They are not part of `all`, because they have no agents. */
+  /** The hollow nodes. They are not part of `all`, because they have no agents. */
   readonly hollow: HollowNodes;
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
@@ -134,7 +134,7 @@ export class Cluster {
   /** The API's port on the host, reserved from its allocation until the relay listens on it. */
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
-  /** Undefined unless the cluster is isolated. */
+  /** Filters the cluster's outbound traffic. Undefined unless the cluster is isolated. */
   readonly isolator: Isolator | undefined;
   private client: ApiClient | undefined;
   /**
@@ -143,13 +143,16 @@ export class Cluster {
    */
   private clientKubeconfig: string | undefined;
   /**
-   * False until the first launch has tried to choose the API's port. Until then, the admin
-   * kubeconfig may be missing or out of date.
+   * Whether the first launch has tried to choose the API's port. Until then, the admin kubeconfig
+   * may be missing or out of date.
    */
   isPrepared = false;
-  /** Set until `followKubeadm` has applied all of a change, so that a failure is retried. */
+  /**
+   * Whether `followKubeadm` has yet to apply all of a change. It makes sure that a failure is
+   * retried.
+   */
   private isFollowing = false;
-  /** Set by `NftablesHolds`. */
+  /** Whether an experiment needs kube-proxy in nftables mode. `NftablesHolds` sets it. */
   isNftablesHeld = false;
 
   constructor(layout: Layout, state: ClusterState, deps: ClusterDeps) {
@@ -222,7 +225,10 @@ export class Cluster {
     return this.nodes.get(name);
   }
 
-  /** @throws UsageError that lists the nodes, if there is no such real node */
+  /**
+   * Returns the real node with this name.
+   * @throws UsageError that lists the nodes, if there is no such real node
+   */
   requireNode(name: string): NodeHandle {
     if (this.hollow.has(name)) throw new UsageError(notOnHollowNode(name));
     return requireNode(this.all(), name);
@@ -245,8 +251,8 @@ export class Cluster {
   }
 
   /**
-   * A node's agent has crashed and takes over its processes again, or a user has started the node's
-   * container.
+   * Configures a node's new agent, and starts the node unless it must stay down. An agent is new
+   * after it has crashed, or after a user has started the node's container.
    */
   private adopt(node: NodeHandle): Promise<void> {
     if (!this.deps.driver.capabilities.managesNodes) this.setDown(node.name, false);
@@ -494,8 +500,8 @@ export class Cluster {
   }
 
   /**
-   * Traffic that moved to a node before its kube-proxy has rules would be lost. Gives up after a
-   * while, since there may be none.
+   * Waits until a node's kube-proxy has rules, because traffic that moved there earlier would be
+   * lost. Gives up after a while, since there may be no kube-proxy.
    */
   private async waitForProxy(name: string): Promise<void> {
     const { clock } = this.deps;
@@ -592,8 +598,8 @@ export class Cluster {
   }
 
   /**
-   * The last error in a component's logs, or undefined if there is none. Its newest container may
-   * not have failed yet.
+   * Returns the last error in a component's logs, or undefined if there is none. Its newest
+   * container may not have failed yet.
    */
   lastErrorOf(component: ComponentStatus): string | undefined {
     const files = this.node(component.node)?.logFiles(component.component) ?? [];
@@ -651,8 +657,8 @@ export class Cluster {
   }
 
   /**
-   * A controller manager keeps its lease when it exits, so the next start would have to wait for
-   * that. All of them must have stopped.
+   * Deletes the controller manager's lease. A controller manager keeps its lease when it exits, so
+   * the next start would have to wait for that. All of them must have stopped.
    */
   private async deleteManagerLease(): Promise<void> {
     const { clock, log } = this.deps;

@@ -7,15 +7,21 @@ import { type ClusterCas, caCertHash, type KeyPair } from "@flotilla/pki";
 
 /** What a running node's files say. */
 export interface Observation {
-  /** Undefined if kubeadm hasn't set the node up, or has reset it. */
+  /** The node's role. Undefined if kubeadm hasn't set the node up, or has reset it. */
   role: Role | undefined;
-  /** Undefined if the CA's certificate is missing or damaged. */
+  /** The hash of the node's cluster CA. Undefined if the CA's certificate is missing or damaged. */
   caHash: string | undefined;
-  /** Undefined unless the node has all of them, with their keys. */
+  /**
+   * Reads the cluster's CAs from the node. Undefined unless the node has all of them, with their
+   * keys.
+   */
   readCas(): ClusterCas | undefined;
 }
 
-/** @param read returns a file of the node, or undefined if it is missing */
+/**
+ * Determines from a node's files what kubeadm has made of it.
+ * @param read returns a file of the node, or undefined if it is missing
+ */
 export function observeNode(read: (path: string) => string | undefined): Observation {
   const { pki, manifests, kubernetes } = NODE_PATHS;
   const has = (path: string) => read(path) !== undefined;
@@ -52,20 +58,20 @@ function unlessMalformed<T>(parse: () => T): T | undefined {
 
 export interface KnownNode {
   membership: Membership;
-  /** Undefined if the node is off. It then keeps its membership. */
+  /** What the node's files show. Undefined if the node is off. It then keeps its membership. */
   observation: Observation | undefined;
 }
 
 export interface MembershipPlan {
-  /** In the order of the nodes. */
+  /** Each node's membership, in the order of the nodes. */
   memberships: Membership[];
   /** The CAs of a cluster to follow from now on. */
   adopt?: ClusterCas;
 }
 
 /**
- * Flotilla follows a cluster for as long as that has a control plane node, and then the next one.
- * Pure.
+ * Decides which cluster to follow, and which nodes belong to it. Flotilla follows a cluster for as
+ * long as that has a control plane node, and then the next one. Pure.
  * @param caHash identifies the CA with which Flotilla's own clients authenticate
  */
 export function planMemberships(caHash: string, nodes: readonly KnownNode[]): MembershipPlan {

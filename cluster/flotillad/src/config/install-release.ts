@@ -22,7 +22,7 @@ import { removeTree } from "@flotilla/process";
 import { capture, run } from "@flotilla/process/command.ts";
 import { pullForCluster, type RegistryAccess } from "./registry-access.ts";
 
-/** Optional. Up to etcd 3.5, both can restore a snapshot. */
+/** The optional etcd tools of a release. Up to etcd 3.5, both can restore a snapshot. */
 const ETCD_TOOLS = ["etcdutl", "etcdctl"];
 const IMAGE_BIN_DIR = "/usr/local/bin";
 const VERSION_TIMEOUT_MS = 60_000;
@@ -33,12 +33,12 @@ interface InstallDeps {
 }
 
 interface InstallOptions {
-  /** A version, or the absolute path of a directory. */
+  /** The release to install: a version, or the absolute path of a directory. */
   source: string;
   steps: Steps;
   /** Whether the nodes run its kubeadm and kubelet. */
   withNodePrograms?: boolean;
-  /** May try the binaries, and throws to refuse them. Nothing is installed then. */
+  /** Validates the release, and may run its binaries. If it throws, nothing is installed. */
   check: (release: Release) => Promise<void>;
 }
 

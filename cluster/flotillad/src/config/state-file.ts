@@ -26,7 +26,9 @@ export interface ServicePort {
 export type PendingOperation =
   /** The nodes' files are being replaced. No node may start until they are. */
   | { kind: "restore"; snapshot: string }
-  /** The nodes run meanwhile. `namespace` is empty for the whole cluster. */
+  /**
+   * A snapshot is being restored while the nodes run. `namespace` is empty for the whole cluster.
+   */
   | { kind: "restore-in-place"; snapshot: string; namespace: string }
   /** A restore in place was given up halfway. `flotilla status` warns about it. */
   | { kind: "failed-restore"; snapshot: string; namespace: string }
@@ -56,7 +58,7 @@ export interface ClusterState extends ClusterRecord {
   desired: "running" | "stopped";
   /** Nodes that were stopped or killed individually. */
   down: string[];
-  /** Those of `down` that a fault has powered off, and that start when it is healed. */
+  /** The nodes in `down` that a fault has powered off, and that start when it is healed. */
   downByFault?: string[];
   /** Hollow nodes that are paused. Real nodes know that themselves. */
   pausedHollow?: string[] | undefined;
@@ -66,11 +68,14 @@ export interface ClusterState extends ClusterRecord {
   forwards: Forward[];
   /** Whether the Chaos Mesh controller is installed. */
   chaos?: boolean;
-  /** kube-proxy may be in an experiment's mode instead of the spec's. */
+  /** Whether kube-proxy may be in an experiment's mode instead of the spec's. */
   mustRestoreProxyMode?: true;
-  /** Only `Cluster.commit` sets it, for an operation that has passed the gate. */
+  /**
+   * The destructive operation that has begun, but not finished. Only `Cluster.commit` sets it, for
+   * an operation that has passed the gate.
+   */
   pending?: PendingOperation | undefined;
-  /** The last restore had etcd's revisions continue above this, unless it was in place. */
+  /** The revision above which etcd continued after the last restore, unless that was in place. */
   restoredRevision?: number | undefined;
   /** The file of `flotilla up --from`. */
   clonedFrom?: string;

@@ -19,20 +19,23 @@ import { Readiness } from "./readiness.ts";
 
 const POLL_INTERVAL_MS = 250;
 /**
- * `docker compose up` replaces a changed container within this time, and `down` has stopped the
- * control plane by then.
+ * How long a container must be gone before its node is removed. `docker compose up` replaces a
+ * changed container within this time, and `down` has stopped the control plane by then.
  */
 const REMOVAL_DELAY_MS = 10_000;
 /**
- * Control plane nodes can't be added later, so a container with such a name only runs if the
- * cluster was created with it.
+ * Matches the name of a worker's agent socket. Control plane nodes can't be added later, so a
+ * container with such a name only runs if the cluster was created with it.
  */
 const WORKER_SOCKET = /^(?!cp\d+\.)([a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?)\.sock$/;
 
 /** What is known about a node's container. */
 interface Followed {
   presence: Presence;
-  /** Undefined until this flotillad has reached the container. */
+  /**
+   * The container's description of itself. Undefined until this flotillad has reached the
+   * container.
+   */
   file?: ContainerFile;
   /** Whether `file` is from the container's current run. */
   isCurrent: boolean;

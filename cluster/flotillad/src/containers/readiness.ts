@@ -5,7 +5,10 @@ import { type Clock, withTimeout } from "@flotilla/base";
 import type { Cluster } from "../cluster/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
 
-/** The API is polled more often while a running node isn't Ready. */
+/**
+ * The intervals at which node readiness is polled. The API is polled more often while a running
+ * node isn't Ready.
+ */
 const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
 const TIMEOUT_MS = 5000;
 

@@ -12,7 +12,7 @@ import { etcdAccess } from "./etcd-access.ts";
 import { status } from "./status.ts";
 
 /**
- * The control backend of a cluster whose nodes all run on this host. Actions go through the
+ * Returns the control backend of a cluster whose nodes all run on this host. Actions go through the
  * dashboard, which records them.
  */
 export function controlBackend(daemon: Daemon, dashboard: Dashboard): ControlBackend {

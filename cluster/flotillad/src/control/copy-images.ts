@@ -104,7 +104,10 @@ async function copyStoredImages(
   for (const image of images) await target.copyFrom(source, image, linkOrCopy);
 }
 
-/** Nodes mount images read-only, so a copy on the same file system can share their files. */
+/**
+ * Copies an image's files, as hard links if possible. Nodes mount images read-only, so a copy on
+ * the same file system can share their files.
+ */
 async function linkOrCopy(source: string, target: string): Promise<void> {
   mkdirSync(dirname(target), { recursive: true });
   const canLink = statSync(source).dev === statSync(dirname(target)).dev;

@@ -88,7 +88,10 @@ export class Images {
     return [...(await listImages(this.layout.images)).map(toMessage), ...pulled];
   }
 
-  /** @throws UsageError if there is no such image */
+  /**
+   * Removes an image by name.
+   * @throws UsageError if there is no such image
+   */
   async remove(name: string): Promise<void> {
     if (await removeImage(this.layout.images, name)) return;
     if (!(await (this.containerd?.remove(name) ?? this.store.removeNamed(name)))) {

@@ -68,7 +68,7 @@ export const flotilladHandlers = (
   }),
 });
 
-/** The RPCs of the simulated cloud provider, whose instances are nodes. */
+/** Returns the RPCs of the simulated cloud provider, whose instances are nodes. */
 function cloudHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   return {
     cloudAccess: unaryHandler(() => cloudAccess(daemon.cluster())),

@@ -89,7 +89,7 @@ export interface Call {
 
 /** The fields of each request that may erase data. */
 interface CommandRequest {
-  /** 0: the default. */
+  /** How long to wait for the cluster, or 0 for the default. */
   timeoutMs: number;
   /** Whether the user has agreed to lose what the command erases. */
   discard?: boolean | undefined;
@@ -118,7 +118,7 @@ export class Daemon {
   /** Serializes operations that change the cluster. */
   private readonly mutex = new Mutex();
   private readonly released = new AbortController();
-  /** Aborted and replaced when the cluster is stopped, which cancels all pending starts. */
+  /** Cancels all pending starts. It is aborted and replaced when the cluster is stopped. */
   private starting = new AbortController();
   private readonly rangeClaims: RangeClaims;
   readonly faults: ClusterFaults;
@@ -252,7 +252,10 @@ export class Daemon {
     }
   }
 
-  /** @throws UsageError if there is no cluster yet */
+  /**
+   * Returns the daemon's cluster.
+   * @throws UsageError if there is no cluster yet
+   */
   cluster(): Cluster {
     if (!this.current) {
       throw new UsageError("there is no cluster yet; create one with: flotilla up");
@@ -317,7 +320,10 @@ export class Daemon {
     await repeatInterruptedRestore(context, command);
   }
 
-  /** A clone is a new cluster that begins with a committed restore. */
+  /**
+   * Creates a cluster from an exported snapshot. A clone is a new cluster that begins with a
+   * committed restore.
+   */
   private async clone(
     request: ParsedRequest,
     source: CloneSource,
@@ -364,7 +370,7 @@ export class Daemon {
     });
   }
 
-  /** @param node empty for the whole cluster */
+  /** Starts a node, or the whole cluster if `node` is empty. */
   start(node: string, timeoutMs: number, steps: Steps): Promise<void> {
     const startup = this.newStartup(timeoutMs, steps);
     return this.mutex.runExclusive(async () => {
@@ -664,7 +670,10 @@ export class Daemon {
     }
   }
 
-  /** Call it before waiting for the mutex, so that a `stop` also cancels queued starts. */
+  /**
+   * Returns the timeout and the abort signal for one start. Call it before waiting for the mutex,
+   * so that a `stop` also cancels queued starts.
+   */
   private newStartup(timeoutMs: number, steps: Steps): Startup {
     return { steps, timeoutMs: timeoutMs || DEFAULT_TIMEOUT_MS, signal: this.starting.signal };
   }
@@ -677,8 +686,8 @@ export class Daemon {
   }
 
   /**
-   * A cluster stays with the Docker engine that it was created with, even if the user switches
-   * contexts.
+   * Creates the `Cluster` for a state. A cluster stays with the Docker engine that it was created
+   * with, even if the user switches contexts.
    */
   private newCluster(state: ClusterState): Cluster {
     return this.host.createCluster(this.layout, state, {
@@ -696,7 +705,10 @@ function requireInit(cluster: ClusterRecord): void {
   }
 }
 
-/** `flotilla up --from` may be repeated, but it never replaces a cluster's data. */
+/**
+ * Throws unless the existing cluster was cloned from this source. `flotilla up --from` may be
+ * repeated, but it never replaces a cluster's data.
+ */
 function requireSameSource(cluster: Cluster, source: CloneSource): void {
   const { name } = cluster.spec;
   if (source.path !== cluster.state.clonedFrom) {

@@ -8,7 +8,7 @@ const RETRY_INTERVAL_MS = 5000;
 interface NftablesHoldsDeps {
   clock: Clock;
   log: Logger;
-  /** Undefined unless the cluster is running. */
+  /** Returns the cluster, or undefined unless it is running. */
   getCluster(): Cluster | undefined;
   /** Serializes a change with the other operations on the cluster. */
   runExclusive(change: () => Promise<void>): Promise<void>;

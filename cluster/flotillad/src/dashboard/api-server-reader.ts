@@ -33,7 +33,10 @@ export class ApiServerReader {
     });
   }
 
-  /** @throws Error unless the server responds with 200 within a second */
+  /**
+   * Returns the body of the API server's response for a path.
+   * @throws Error unless the server responds with 200 within a second
+   */
   async read(path: string): Promise<string> {
     await this.listening;
     return new Promise((resolve, reject) => {

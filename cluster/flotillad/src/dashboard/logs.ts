@@ -26,8 +26,8 @@ export function readNodeLog(
 }
 
 /**
- * The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and
- * a file per restart.
+ * Returns the path of a pod's newest log file. The kubelet's log directories are named
+ * NAMESPACE_NAME_UID, with a subdirectory per container and a file per restart.
  */
 function podLog(
   dir: string,

@@ -40,8 +40,8 @@ export async function inspectDocker(
 }
 
 /**
- * If flotillad runs in a container, Docker may see different pids and different files at the same
- * paths.
+ * Whether Docker sees the same process IDs and paths as flotillad. If flotillad runs in a
+ * container, Docker may see different pids and different files at the same paths.
  */
 async function sharesPidsAndPaths(
   docker: Pick<Docker, "container">,

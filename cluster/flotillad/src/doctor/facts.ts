@@ -4,7 +4,7 @@ import type { Delegation } from "@flotilla/supervisor";
 /** Everything that the checks know about a host and about the cluster that should run on it. */
 export interface HostFacts {
   spec: Pick<ClusterSpec, "runtime" | "nodes" | "network">;
-  /** A running cluster already holds its ports and its memory. */
+  /** Whether the cluster is running. A running cluster already holds its ports and its memory. */
   isRunning: boolean;
   isRoot: boolean;
   /** The kernel's release, as `uname -r` prints it. */
@@ -20,13 +20,16 @@ export interface HostFacts {
   tunError: string | undefined;
   selinux: "enforcing" | "permissive" | "disabled";
   cgroups: CgroupFacts;
-  /** Undefined for root, who needs none. */
+  /** The user's cgroup delegation. Undefined for root, who needs none. */
   delegation: Delegation | undefined;
-  /** Undefined if Docker wasn't queried, because the cluster doesn't use it. */
+  /**
+   * What is known about Docker. Undefined if Docker wasn't queried, because the cluster doesn't use
+   * it.
+   */
   docker: DockerFacts | undefined;
   /** The IPv4 CIDRs that the host has routes to, apart from this cluster's own routes. */
   routes: readonly string[];
-  /** Empty unless the nodes are running containers. */
+  /** The results of connecting to each node. Empty unless the nodes are running containers. */
   nodeProbes: readonly NodeProbe[];
   ports: readonly PortFacts[];
   availableMemoryBytes: number;
@@ -71,10 +74,10 @@ export interface DockerEngineFacts {
   version: string;
   /** The API version that both sides support, if there is one. */
   apiVersion: string | undefined;
-  /** Such as "Ubuntu 24.04 LTS" or "Docker Desktop". */
+  /** The engine's operating system, such as "Ubuntu 24.04 LTS" or "Docker Desktop". */
   operatingSystem: string;
   cgroupDriver: string;
-  /** Its data directory, such as /var/lib/docker. */
+  /** Docker's data directory, such as /var/lib/docker. */
   rootDir: string;
   isRootless: boolean;
   /** Whether the engine runs on this host's kernel, and not in a virtual machine. */
@@ -88,10 +91,10 @@ export interface PortFacts {
   port: number;
   address: string;
   protocol: "TCP" | "UDP";
-  /** The option or field that sets it. */
+  /** The option or field that sets the port. */
   setting: string;
   /** Whether the next free port is used if this one is taken. */
   hasFallback: boolean;
-  /** The error code of binding it, such as EADDRINUSE, or undefined if it is free. */
+  /** The error code of binding the port, such as EADDRINUSE, or undefined if it is free. */
   error: string | undefined;
 }

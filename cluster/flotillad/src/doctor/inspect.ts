@@ -161,7 +161,8 @@ function isWritable(dir: string): boolean {
 }
 
 /**
- * The state directory may not exist yet. Its closest existing ancestor is then on the same disk.
+ * Returns the free space on the state directory's disk. The state directory may not exist yet. Its
+ * closest existing ancestor is then on the same disk.
  */
 function inspectDisk(dir: string): HostFacts["disk"] {
   if (!existsSync(dir)) return inspectDisk(dirname(dir));

@@ -81,7 +81,10 @@ export function subordinateIds({ isRoot, subordinateIdsProblem, binaries }: Host
   );
 }
 
-/** WSL 2 runs Microsoft's kernel, whose older versions have no loadable modules. */
+/**
+ * Returns the instructions for loading kernel modules. WSL 2 runs Microsoft's kernel, whose older
+ * versions have no loadable modules.
+ */
 function loadModules({ kernel }: HostFacts, modules: readonly string[]): string[] {
   const modprobe = `sudo modprobe -a ${modules.join(" ")}`;
   return /microsoft/i.test(kernel)

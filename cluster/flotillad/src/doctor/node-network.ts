@@ -7,7 +7,10 @@ import { hasErrorCode } from "@flotilla/base";
 import type { HostFacts, NodeProbe } from "./facts.ts";
 import { error, ok, skipped, type Verdict } from "./report.ts";
 
-/** The node's kernel responds, not a process, so this is enough even on an overloaded host. */
+/**
+ * Timeout for connecting to a node. The node's kernel responds, not a process, so this is enough
+ * even on an overloaded host.
+ */
 const PROBE_TIMEOUT_MS = 6000;
 const DISCARD_PORT = 9;
 
@@ -32,8 +35,8 @@ function isReachable(host: string): Promise<boolean> {
 }
 
 /**
- * A single unreachable node may be partitioned on purpose, but the host's firewall affects all of
- * them.
+ * Checks that the nodes' containers can be reached. A single unreachable node may be partitioned on
+ * purpose, but the host's firewall affects all of them.
  */
 export function nodeNetwork({ nodeProbes }: Pick<HostFacts, "nodeProbes">): Verdict {
   if (nodeProbes.length === 0) return skipped("only needed for running nodes under Docker Compose");

@@ -1,4 +1,7 @@
-/** With a warning the cluster runs, but some features don't work. With an error it can't run. */
+/**
+ * The outcome of a check. With a warning the cluster runs, but some features don't work. With an
+ * error it can't run.
+ */
 export type Status = "ok" | "skipped" | "warning" | "error";
 
 export interface Verdict {

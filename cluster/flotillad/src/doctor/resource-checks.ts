@@ -77,7 +77,7 @@ export function memory({ availableMemoryBytes, spec, isRunning, kernel }: HostFa
 
 /** With less free space than this, etcd will soon fail to write its WAL. */
 export const DISK_FULL_BYTES = 50e6;
-/** Enough for a few images. */
+/** The free space below which the disk counts as low. It is enough for a few images. */
 const DISK_LOW_BYTES = 1e9;
 
 export function disk({ disk: { path, freeBytes } }: HostFacts): Verdict {

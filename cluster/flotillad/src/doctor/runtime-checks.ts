@@ -8,7 +8,10 @@ const USE_PROCESS = "Or create the cluster with --runtime process.";
 
 const PROCESS_RUNTIME: readonly Binary[] = ["crun", "catatonit"];
 
-/** Every cluster needs these, because Flotilla's own pods always use the process runtime. */
+/**
+ * Checks for the binaries of the process runtime. Every cluster needs them, because Flotilla's own
+ * pods always use that runtime.
+ */
 export function crun({ binaries }: HostFacts): Verdict {
   const missing = PROCESS_RUNTIME.filter((name) => !binaries.has(name));
   if (missing.length === 0) return ok(PROCESS_RUNTIME.join(", "));

@@ -92,8 +92,8 @@ const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
 /** Shell test for a command. In the scripts below, $iptables is either iptables or ip6tables. */
 const has = (binary: string): string => `command -v ${binary} >/dev/null`;
 /**
- * Querying a missing table with iptables would create it and leave it on the host. `iptables-save`
- * is read-only.
+ * A shell test for whether iptables has a filter table. Querying a missing table with iptables
+ * would create it and leave it on the host. `iptables-save` is read-only.
  */
 const HAS_FILTER = `${has("$iptables")} && $iptables-save 2>/dev/null | grep -q '^\\*filter'`;
 const FIREWALLD = "firewall-cmd -q --state 2>/dev/null";
@@ -102,8 +102,8 @@ const insert = ({ table, chain, match }: Rule): string =>
   `$iptables -w -t ${table} -C ${chain} ${match} 2>/dev/null || $iptables -w -t ${table} -I ${chain} ${match}`;
 
 /**
- * A chain that drops nothing needs no rule. Without this check the kernel would get chains that it
- * didn't have before.
+ * Returns a shell command that inserts a rule if its chain may drop packets. A chain that drops
+ * nothing needs no rule. Without this check the kernel would get chains that it didn't have before.
  */
 const insertIfNeeded = (rule: Rule): string =>
   `if $iptables -w -S ${rule.chain} | grep -qvx -e '-P ${rule.chain} ACCEPT'; then ${insert(rule)}; fi`;

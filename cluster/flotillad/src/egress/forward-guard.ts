@@ -7,7 +7,10 @@ const TABLE = "ip flotilla_forward_guard";
 const CHAIN = "FLOTILLA-FORWARD-GUARD";
 const MANGLE = "iptables -w -t mangle";
 const HAS_NFT = "command -v nft >/dev/null";
-/** `iptables-save` is read-only, whereas iptables would create the table that it queries. */
+/**
+ * A shell test for whether the guard's chain exists. `iptables-save` is read-only, whereas iptables
+ * would create the table that it queries.
+ */
 const HAS_CHAIN = `iptables-save 2>/dev/null | grep -q '^:${CHAIN} '`;
 
 /**

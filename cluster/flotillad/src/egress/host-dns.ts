@@ -20,7 +20,7 @@ const MAX_FAILURES = 2;
 const SKIP_MS = 5000;
 const DNS_PORT = 53;
 
-/** The addresses in the `nameserver` lines of a resolv.conf(5). */
+/** Returns the addresses in the `nameserver` lines of a resolv.conf(5). */
 export function nameServers(text: string): string[] {
   return allCaptures(/^\s*nameserver\s+([0-9a-fA-F.:]+)\s*$/gm, text, 1).map(
     ([address]) => address,

@@ -19,10 +19,16 @@ import { waitForLock } from "@flotilla/process/file-lock.ts";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { INSTALL_GUARD, REMOVE_GUARD } from "./forward-guard.ts";
 
-/** A reboot resets the sysctls, and empties this directory too. */
+/**
+ * The directory with the records of changed sysctls. A reboot resets the sysctls, and empties this
+ * directory too.
+ */
 const DIRECTORY = "/run/flotilla-sysctls";
 
-/** Each network namespace has its own sysctls, but several may share /run. */
+/**
+ * Returns the path of this network namespace's record. Each network namespace has its own sysctls,
+ * but several may share /run.
+ */
 const getRecordFile = (): string => join(DIRECTORY, `${statSync("/proc/self/ns/net").ino}.json`);
 
 async function withLock<T>(clock: Clock, action: () => Promise<T>): Promise<T> {

@@ -149,7 +149,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     return undefined;
   }
 
-  /** IPv6 pod traffic isn't masqueraded on the node. */
+  /** Returns the link's firewall scope for IPv6. IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = getRanges(network, "IPv6");
     return {
@@ -179,6 +179,6 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   }
 }
 
-/** The last line of a command's error, which has the reason. */
+/** Returns the last line of a command's error, which has the reason. */
 const reasonOf = ({ message }: Error): string =>
   afterLast(message, "\n").replace(/^.*exited with \S+ /, "");

@@ -22,7 +22,7 @@ interface HostServicesDeps {
   random: Random;
   log: Logger;
   registries: RegistryAccess;
-  /** Set if the cluster is isolated. */
+  /** The filter for outbound traffic, if the cluster is isolated. */
   isolator?: Isolator | undefined;
 }
 
@@ -42,7 +42,8 @@ export class HostServices {
   }
 
   /**
-   * Does nothing if the services are already running.
+   * Starts the services that the host provides to the cluster. Does nothing if the services are
+   * already running.
    * @param hostAddress the address at which nodes and pods reach the host
    */
   async open({ network, runtime }: ClusterSpec, hostAddress: string): Promise<void> {
@@ -77,7 +78,10 @@ export class HostServices {
     this.balancers = { client, stop: () => publisher.stop() };
   }
 
-  /** Nodes can only read images, and have neither the user's credentials nor the host's network. */
+  /**
+   * Starts the service that pulls images for the nodes. Nodes can only read images, and have
+   * neither the user's credentials nor the host's network.
+   */
   private async serveImages(network: Network): Promise<void> {
     const { layout, deps } = this;
     const { registries } = deps;

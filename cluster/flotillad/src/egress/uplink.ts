@@ -12,7 +12,8 @@ export interface UplinkOptions {
 /** Connects the node network to the host and beyond. */
 export interface Uplink {
   /**
-   * Idempotent. Resolves to messages for the user about changes to the host and about limitations.
+   * Connects the cluster to the outside. Idempotent. Resolves to messages for the user about
+   * changes to the host and about limitations.
    */
   open(network: Network, options?: UplinkOptions): Promise<string[]>;
   /**

@@ -2,7 +2,10 @@ import { ignoreNotFound, Nodes } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { InjectedFault } from "@flotilla/control";
 
-/** Has the fault's ID, so that a restarted flotillad doesn't uncordon a node that the user cordoned. */
+/**
+ * The annotation with the ID of the fault that cordoned a node. It keeps a restarted flotillad from
+ * uncordoning a node that the user cordoned.
+ */
 const ANNOTATION = "flotilla.dev/cordoned-by";
 
 /** Keeps new pods off a node while an experiment drains it. */

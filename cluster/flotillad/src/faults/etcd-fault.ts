@@ -8,7 +8,10 @@ const TIMEOUT_MS = 2000;
 /** Interval at which a member is checked for its faults, which it loses when it restarts. */
 const POLL_INTERVAL_MS = 1000;
 
-/** A member with a failing disk may exit and restart, which takes a while on a loaded host. */
+/**
+ * How long to wait for a member to restart. A member with a failing disk may exit and restart,
+ * which takes a while on a loaded host.
+ */
 const RESTART_MS = 60_000;
 const RETRY_MS = 200;
 
@@ -115,7 +118,10 @@ export class EtcdMemberFault implements InjectedFault {
     });
   }
 
-  /** If its node is unreachable, the member may still be running with the fault. */
+  /**
+   * Whether the member may be running. If its node is unreachable, the member may still be running
+   * with the fault.
+   */
   private mayBeRunning(): Promise<boolean> {
     return this.isRunning().catch(() => true);
   }
@@ -129,8 +135,8 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   /**
-   * A full or failing disk makes the member exit before its counters can be read, so the exit
-   * counts as the effect.
+   * Counts the member's exit as a hit of a disk fault. A full or failing disk makes the member exit
+   * before its counters can be read, so the exit counts as the effect.
    */
   private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;

@@ -110,7 +110,10 @@ export class ExpiredCertificate implements InjectedFault {
     }
   }
 
-  /** @throws Error if a symlink on the node would lead to the host's files */
+  /**
+   * Returns the host's path of a file in the node's PKI directory, and creates its parent.
+   * @throws Error if a symlink on the node would lead to the host's files
+   */
   private path(file: string): string {
     const { root, pki } = this.layout.node(this.node.name);
     makeNodeDirectory(root, dirname(join(pki, file)));

@@ -62,8 +62,9 @@ function nodesNamedBy({ kind }: Fault): string[] {
 }
 
 /**
- * A hollow node only talks to the API servers, over connections that it shares. So it reaches
- * either all of them or none.
+ * Splits a network fault into its parts for hollow nodes and for real ones. A hollow node only
+ * talks to the API servers, over connections that it shares. So it reaches either all of them or
+ * none.
  */
 function splitNetworkFault(
   hollow: Hollow,
@@ -166,7 +167,10 @@ class HollowPowerFault implements InjectedFault {
     );
   }
 
-  /** The pool may have shrunk since the fault began. */
+  /**
+   * Returns the fault's nodes that still exist and are in this state. The pool may have shrunk
+   * since the fault began.
+   */
   private inState(state: string): string[] {
     return this.names.filter(
       (name) => this.hollow.has(name) && this.hollow.stateOf(name) === state,

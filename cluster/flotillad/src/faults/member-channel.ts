@@ -6,7 +6,7 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel, hotPathDial } from "@flotilla/rpc";
 import type { EtcdCredentials } from "../certificates/index.ts";
 
-/** The peer port also serves the fault API. */
+/** The ports of an etcd member. The peer port also serves the fault API. */
 const PORTS = { peer: 2380, client: 2379 } as const;
 
 /** Connects to an etcd member through the relay. */

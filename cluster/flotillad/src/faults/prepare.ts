@@ -43,7 +43,10 @@ export async function prepareFault(
   return hollow ? bothParts(hollow, onRealNodes) : onRealNodes;
 }
 
-/** Faults that only need the nodes' agents are in `prepareNodeFault`. */
+/**
+ * Prepares a fault on real nodes. Faults that only need the nodes' agents are in
+ * `prepareNodeFault`.
+ */
 async function prepareRealFault(
   cluster: Cluster,
   deps: FaultDeps,
@@ -110,7 +113,7 @@ async function prepareRealFault(
   }
 }
 
-/** Upstream's kubelet would ignore the requests for these. */
+/** Throws for the faults that upstream's kubelet would ignore. */
 function refuseKubeletFaults({ kind }: Fault): void {
   if (kind?.$case === "restart") {
     throw new UsageError("upstream's kubelet always backs off, so remove restartBackOff: none");
@@ -188,8 +191,8 @@ async function etcdFault(
 }
 
 /**
- * The agent gets the certificates of both sides, so that it can intercept the connection
- * transparently.
+ * Returns the agent's task for a fault in an API server's watches of etcd. The agent gets the
+ * certificates of both sides, so that it can intercept the connection transparently.
  */
 function etcdWatchTask({ spec, status, layout }: Cluster, node: NodeSpec): EtcdWatchTask {
   const file = (name: string, path: string) => join(layout.node(name).pki, path);

@@ -32,7 +32,10 @@ class Permit {
     this.losses = losses;
   }
 
-  /** @throws AssertionError if the operation hasn't told the gate about this loss */
+  /**
+   * Asserts that the permit covers a loss.
+   * @throws AssertionError if the operation hasn't told the gate about this loss
+   */
   require(loss: Loss): void {
     assert.ok(
       this.losses.some((accepted) => includesLoss(accepted, loss)),

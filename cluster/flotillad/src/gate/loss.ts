@@ -49,7 +49,7 @@ export function describeLoss(loss: Loss): string {
   }
 }
 
-/** Like `describeLoss`, for several. Pure. */
+/** Describes several losses in one phrase. Pure. */
 export const describeLosses = (losses: readonly Loss[]): string =>
   losses.map(describeLoss).join(" and ");
 

@@ -122,13 +122,16 @@ export const getPodRuntimeSocket = ({ runtime }: ClusterSpec, paths: NodeLayout)
   })[runtime];
 
 /**
- * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of
- * the user's own files, and with the kubelet's default of 85 %, images would then be removed as
- * soon as no pod uses them.
+ * The thresholds of image garbage collection. Unused images are only removed when the disk is 95 %
+ * full. The host's disk may be nearly full of the user's own files, and with the kubelet's default
+ * of 85 %, images would then be removed as soon as no pod uses them.
  */
 export const IMAGE_GC = { highPercent: 95, lowPercent: 90 };
 
-/** It is among the node's tools, so no snapshot can replace it. */
+/**
+ * The name of the file with a node's host access policy. It is among the node's tools, so no
+ * snapshot can replace it.
+ */
 export const HOST_ACCESS_POLICY = "host-access.json";
 
 function runtimeArgs(context: NodeContext): string[] {
@@ -147,7 +150,10 @@ function runtimeArgs(context: NodeContext): string[] {
   ];
 }
 
-/** Docker's adapter runs on the host, as its daemon does, and translates the node's paths. */
+/**
+ * Returns the arguments of the CRI adapter for Docker. Docker's adapter runs on the host, as its
+ * daemon does, and translates the node's paths.
+ */
 function dockerArgs(context: NodeContext): string[] {
   const { spec, node, layout } = context;
   const paths = layout.node(node.name);
@@ -177,15 +183,17 @@ function dockerArgs(context: NodeContext): string[] {
 }
 
 /**
- * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that
- * is nearly full of the user's files, where a threshold of 10 % would immediately evict all pods.
+ * Returns the kubelet's flag with the hard eviction thresholds. A node with a disk size has
+ * upstream's eviction thresholds. Any other may be on a host disk that is nearly full of the user's
+ * files, where a threshold of 10 % would immediately evict all pods.
  */
 export const evictionFlag = ({ spec, node }: Pick<NodeContext, "spec" | "node">): string =>
   `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`;
 
 /**
- * The kubelet only garbage collects containerd's images. Docker's images belong to the user, and
- * flotillad collects those of the process runtime.
+ * Returns the kubelet's flags for image garbage collection. The kubelet only garbage collects
+ * containerd's images. Docker's images belong to the user, and flotillad collects those of the
+ * process runtime.
  */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
   runtime === "containerd"
@@ -196,8 +204,9 @@ const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
     : ["--image-gc-high-threshold=100"];
 
 /**
- * Docker and containerd can't run processes in the node's own file system, which the cluster's
- * components require, so those use a second runtime.
+ * Returns the kubelet's flags for its container runtimes. Docker and containerd can't run processes
+ * in the node's own file system, which the cluster's components require, so those use a second
+ * runtime.
  */
 function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
   return [
@@ -210,8 +219,9 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
 }
 
 /**
- * Our runtime validates subPaths itself. Docker and containerd need the kubelet's bind mounts, but
- * Docker can't see them if the kubelet runs in the user namespace of a rootless cluster.
+ * Whether the kubelet must bind-mount subPaths. Our runtime validates subPaths itself. Docker and
+ * containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet runs in the
+ * user namespace of a rootless cluster.
  */
 const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);

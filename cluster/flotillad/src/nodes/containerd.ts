@@ -15,7 +15,7 @@ import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { CNI_BIN } from "./cni-plugins.ts";
 
-/** The address of the registry mirror (`serveMirror`) in the node network. */
+/** Returns the address of the registry mirror (`serveMirror`) in the node network. */
 export const getMirrorAddress = (network: Network): string =>
   joinHostPort(getGateway(network), 5000);
 /** The pause image. Only our mirror serves it. */
@@ -106,8 +106,9 @@ export function writeContainerdFiles(
 }
 
 /**
- * containerd has no setting for the read-only paths of privileged containers, which could change
- * the host's kernel. So this script adds them to their runtime specs.
+ * Returns a script that wraps runc. containerd has no setting for the read-only paths of privileged
+ * containers, which could change the host's kernel. So this script adds them to their runtime
+ * specs.
  */
 const wrapRunc = (readonlyPaths: readonly string[]) => `#!/bin/sh
 for argument; do
@@ -120,7 +121,7 @@ done
 exec runc "$@"
 `;
 
-/** containerd calls the loopback plugin for every pod. This one is for hosts that have none. */
+/** A loopback CNI plugin for hosts that have none. containerd calls it for every pod. */
 const LOOPBACK = `#!/bin/sh
 cat > /dev/null
 [ "$CNI_COMMAND" = ADD ] || exit 0

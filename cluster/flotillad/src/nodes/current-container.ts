@@ -1,6 +1,6 @@
 /**
- * Docker bind-mounts these files into each container, from a directory named after the container's
- * ID.
+ * Finds the container's ID in the mounts of /etc/hostname, /etc/hosts and /etc/resolv.conf. Docker
+ * bind-mounts these files into each container, from a directory named after the container's ID.
  */
 const DOCKER_MOUNT = /\/([0-9a-f]{64})\/\S* \/etc\/(?:hostname|hosts|resolv\.conf) /;
 

@@ -25,7 +25,8 @@ export const freeSpaceBytes = (path: string): number => {
 };
 
 /**
- * The size of a new disk whose size the user hasn't chosen: the host's free space, within bounds.
+ * Returns the size of a new disk whose size the user hasn't chosen: the host's free space, within
+ * bounds.
  */
 export const defaultDiskBytes = (layout: Layout): number =>
   Math.min(DEFAULT_MAX_DISK_BYTES, Math.max(MIN_FREE_BYTES, freeSpaceBytes(layout.state)));
@@ -57,7 +58,10 @@ export async function chooseNodeStorage(
   };
 }
 
-/** A container's /dev is a copy, in which new loop devices don't appear. */
+/**
+ * Whether /dev is the host's devtmpfs. A container's /dev is a copy, in which new loop devices
+ * don't appear.
+ */
 function hasHostDevices(): boolean {
   return /^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"));
 }

@@ -11,7 +11,10 @@ const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.
 const listPods = async (client: ApiClient, node: string): Promise<Pod[]> =>
   (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
 
-/** @throws Error if the node has pods that no controller would recreate */
+/**
+ * Checks that a node can be drained.
+ * @throws Error if the node has pods that no controller would recreate
+ */
 export async function requireDrainable(
   client: ApiClient,
   node: string,
@@ -27,11 +30,11 @@ export async function requireDrainable(
 
 interface DrainOptions {
   node: string;
-  /** On the monotonic clock. */
+  /** When to give up, on the monotonic clock. */
   deadlineMs: number;
   /** Completes the sentence "NODE was not …" in errors. */
   purpose: "removed" | "upgraded";
-  /** The evicted pods lose their emptyDir volumes. */
+  /** The permit to erase the emptyDir volumes of the evicted pods. */
   permit: Permit;
 }
 

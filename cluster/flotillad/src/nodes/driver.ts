@@ -4,18 +4,18 @@ import type { NodeConfig } from "@flotilla/rpc/node";
 
 export interface DriverCapabilities {
   /**
-   * flotillad creates, sizes, starts and removes the sandboxes and their agents. Otherwise a
-   * container engine does, on its user's commands.
+   * Whether flotillad creates, sizes, starts and removes the sandboxes and their agents. Otherwise
+   * a container engine does, on its user's commands.
    */
   managesNodes: boolean;
   /**
-   * flotillad and the agents see the same files, mounts and cgroups. Otherwise they only share the
-   * cluster's state directory.
+   * Whether flotillad and the agents see the same files, mounts and cgroups. Otherwise they only
+   * share the cluster's state directory.
    */
   sharesFileSystem: boolean;
   /**
-   * flotillad is in the host's network, so it sees the host's routes and can choose any free port.
-   * Otherwise it is on the gateway, of which a container engine publishes fixed ports.
+   * Whether flotillad is in the host's network, so it sees the host's routes and can choose any
+   * free port. Otherwise it is on the gateway, of which a container engine publishes fixed ports.
    */
   usesHostNetwork: boolean;
 }

@@ -20,9 +20,9 @@ const STARTUP_GRACE_MS = 4000;
 const PERIOD_MS = 1000;
 
 /**
- * On a loaded host, the scheduler and the controller manager may fail to renew their lease in time.
- * They then exit and restart, as upstream's do. The cluster is healthy, so this doesn't count as a
- * failure.
+ * Matches the last error of a component that has lost its lease. On a loaded host, the scheduler
+ * and the controller manager may fail to renew their lease in time. They then exit and restart, as
+ * upstream's do. The cluster is healthy, so this doesn't count as a failure.
  */
 const LEASE_LOST = /leaderelection lost"?$/i;
 
@@ -52,7 +52,10 @@ export class CrashLoopDetector {
     this.startedMs = clock.monotonic();
   }
 
-  /** @throws ComponentFailedError that names the component and its last error */
+  /**
+   * Checks that no component is in a crash loop.
+   * @throws ComponentFailedError that names the component and its last error
+   */
   check = async (): Promise<void> => {
     if (this.clock.monotonic() - this.checkedMs < PERIOD_MS) return;
     this.checkedMs = this.clock.monotonic();

@@ -41,7 +41,7 @@ export class HollowNodes {
   private readonly partitions = new Map<string, readonly string[]>();
   private readonly requests = new Mutex();
   private nextRequest: Promise<void> | undefined;
-  /** Set while the process should run. */
+  /** The timer that detects restarts of the process. Set while the process should run. */
   private restartCheck: Timer | undefined;
   /** The process that has the latest state. */
   private syncedPid: number | undefined;
@@ -205,7 +205,7 @@ function cached<K extends object, V>(derive: (key: K) => V): (key: K) => V {
   };
 }
 
-/** The error message for something that only real nodes have. */
+/** Returns the error message for something that only real nodes have. */
 export const notOnHollowNode = (name: string): string =>
   `${name} is a hollow node, which has no processes, files or packets of its own. The whole node can be killed, paused or partitioned`;
 

@@ -24,14 +24,17 @@ const RETRY_MS = 100;
 
 /** The process that runs all hollow nodes of a cluster. It has no state of its own. */
 export interface HollowProcess {
-  /** Undefined if it isn't running. */
+  /** The process ID, or undefined if the process isn't running. */
   readonly pid: number | undefined;
-  /** How often it has exited unexpectedly. */
+  /** How often the process has exited unexpectedly. */
   readonly restarts: number;
   /** Starts the process, or adopts that of an earlier flotillad. */
   start(spec: ClusterSpec): Promise<void>;
   stop(): Promise<void>;
-  /** @throws Error if the process doesn't respond */
+  /**
+   * Sends the desired state of the hollow nodes to the process.
+   * @throws Error if the process doesn't respond
+   */
   apply(state: HollowState): Promise<void>;
   /** Resolves to the number of nodes that aren't Ready yet. */
   starting(): Promise<number>;
@@ -40,7 +43,10 @@ export interface HollowProcess {
 export const hollowLogFile = (layout: Layout): string =>
   join(layout.logs, `${HOLLOW_COMPONENT}.log`);
 
-/** The process runs on the gateway, where it reaches the API servers and they reach it. */
+/**
+ * Creates the handle of the process that simulates hollow nodes. The process runs on the gateway,
+ * where it reaches the API servers and they reach it.
+ */
 export function createHollowProcess(
   layout: Layout,
   deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },

@@ -116,7 +116,10 @@ const SHARED_KERNEL_FLAGS = [
 
 const KUBELET_WRAPPER = `${FLOTILLA_PATHS.nodeTools}/start-kubelet`;
 
-/** Upstream's kubelet exits unless it can set these for the whole host, or finds them set. */
+/**
+ * The sysctls that upstream's kubelet requires. Upstream's kubelet exits unless it can set these
+ * for the whole host, or finds them set.
+ */
 const KUBELET_SYSCTLS = {
   "vm/overcommit_memory": 1,
   "vm/panic_on_oom": 0,

@@ -115,8 +115,8 @@ export class NetnsDriver implements Driver {
   }
 
   /**
-   * Without cgroups, a node still works. Its container runtime reports that it can't enforce
-   * limits.
+   * Adds a process to the cluster's systemd scope, which delegates cgroups to it. Without cgroups,
+   * a node still works. Its container runtime reports that it can't enforce limits.
    */
   async delegateCgroups(pid: number): Promise<void> {
     await this.scope?.add(pid).catch((error: Error) => {
@@ -132,8 +132,8 @@ export class NetnsDriver implements Driver {
   }
 
   /**
-   * The files of the outer namespace and of the user namespace that owns it, as processes outside
-   * of both see them.
+   * Returns the files of the outer namespace and of the user namespace that owns it, as processes
+   * outside of both see them.
    */
   outside(): { net: string; user: string } {
     const outer = this.file("outer", "net");
@@ -279,8 +279,8 @@ export class NetnsDriver implements Driver {
   }
 
   /**
-   * The files on which a namespace is mounted. The mounts outlive flotillad, but not a reboot,
-   * which leaves empty files.
+   * Returns the files on which a namespace is mounted. The mounts outlive flotillad, but not a
+   * reboot, which leaves empty files.
    */
   private async pinned(): Promise<Set<string>> {
     const names = existsSync(this.dir)
@@ -297,8 +297,8 @@ export class NetnsDriver implements Driver {
   }
 
   /**
-   * The command prefix for privileged commands. When rootless, they run in a user namespace that
-   * maps this user to root.
+   * Returns the command prefix for privileged commands. When rootless, they run in a user namespace
+   * that maps this user to root.
    */
   private privileged(): string[] {
     if (this.isRoot) return [];

@@ -53,14 +53,17 @@ const POWER_STATES: Record<NodeStatus_Power, PowerState> = {
   [NodeStatus_Power.PAUSED]: "paused",
 };
 
-/** On an overloaded host, a process may need more than a minute to start. */
+/**
+ * How long to wait for an agent to start. On an overloaded host, a process may need more than a
+ * minute to start.
+ */
 const AGENT_START_MS = 180_000;
 const AGENT_STOP_MS = 1000;
-/** The agent waits up to two seconds for the container runtime. */
+/** Timeout for a status request. The agent waits up to two seconds for the container runtime. */
 const STATUS_TIMEOUT_MS = 10_000;
-/** A shutdown takes as long as the pods' grace periods allow. */
+/** Timeout for a power action. A shutdown takes as long as the pods' grace periods allow. */
 const POWER_TIMEOUT_MS = 3_600_000;
-/** Deleting a volume with millions of files takes this long. */
+/** Timeout for erasing a node's files. A volume may have millions of them. */
 const ERASE_TIMEOUT_MS = 3_600_000;
 
 /**

@@ -11,8 +11,8 @@ import { masqueradePods } from "./nat.ts";
 
 export const FORWARD_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
 /**
- * Duplicate address detection. It delays neighbor discovery on a new interface, such as the pod
- * bridge, by a second.
+ * The sysctl for duplicate address detection, which delays neighbor discovery on a new interface,
+ * such as the pod bridge, by a second.
  */
 const ACCEPT_DAD = "/proc/sys/net/ipv6/conf/default/accept_dad";
 

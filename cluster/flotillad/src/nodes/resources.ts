@@ -33,15 +33,16 @@ const ALL_WORKERS_WEIGHT = 0.5;
 const workersCgroup = (layout: Layout): string => `${layout.cgroup}/workers`;
 
 /**
- * The cgroup that contains a node's daemons and pods. The prefix avoids the names of a cgroup's own
- * files, such as "tasks".
+ * Returns the cgroup that contains a node's daemons and pods. The prefix avoids the names of a
+ * cgroup's own files, such as "tasks".
  */
 export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
   `${role === "worker" ? workersCgroup(layout) : layout.cgroup}/node-${name}`;
 
 /**
- * The cgroup of a node's pods. As upstream, they compete with its daemons as one group. A pod
- * without a CPU request has the lowest weight, so alone it would stall whenever the kubelet is busy.
+ * Returns the cgroup of a node's pods. As upstream, they compete with its daemons as one group. A
+ * pod without a CPU request has the lowest weight, so alone it would stall whenever the kubelet is
+ * busy.
  */
 export const podsCgroup = (layout: Layout, node: NodeSpec): string =>
   `${nodeCgroup(layout, node)}/kubepods`;
@@ -108,7 +109,10 @@ export const thisHost = (layout: Layout): ResourceHost => ({
   },
 });
 
-/** @throws SpecError if a node has resources that are invalid or can't be enforced on this host */
+/**
+ * Validates the resources of all nodes.
+ * @throws SpecError if a node has resources that are invalid or can't be enforced on this host
+ */
 export function checkResources({ spec, status }: ClusterRecord, host: ResourceHost): void {
   for (const node of spec.nodes) {
     for (const name of RESOURCE_NAMES) {

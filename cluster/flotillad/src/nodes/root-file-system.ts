@@ -10,8 +10,9 @@ import type { NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
 
 /**
- * The host's programs are the nodes' operating system. A node's changes to them go to its own
- * directory. Of /etc, it only has what these programs need, and nothing that identifies the host.
+ * The host's directories on which each node's root file system is based. The host's programs are
+ * the nodes' operating system. A node's changes to them go to its own directory. Of /etc, it only
+ * has what these programs need, and nothing that identifies the host.
  */
 const BASE_DIRECTORIES = [
   "/usr",
@@ -27,7 +28,7 @@ const BASE_DIRECTORIES = [
   "/etc/pki/tls/certs",
   "/etc/ssl/certs",
 ];
-/** These are read-only. */
+/** The host's files that nodes get read-only. */
 const BASE_FILES = ["/etc/ld.so.cache", "/etc/protocols", "/etc/services", "/etc/ssl/openssl.cnf"];
 
 const LINKS = {
@@ -36,7 +37,7 @@ const LINKS = {
   "/var/run": "../run",
 };
 
-/** Nodes get these from the user's PATH, wherever they are installed. */
+/** The programs that nodes get from the user's PATH, wherever they are installed. */
 const PROGRAMS = ["kubectl", "helm", "etcdctl", "etcdutl", "crictl"];
 const CONTAINERD_PROGRAMS = ["containerd", "containerd-shim-runc-v2", "ctr", "runc"];
 
@@ -55,7 +56,7 @@ export const MOUNT_POINTS = [
 
 export const getToolsSocket = (toolsDirectory: string): string => `${toolsDirectory}/agent.sock`;
 
-/** A layer on top of the host's programs, with symlinks to the node's own tools. */
+/** Returns a layer on top of the host's programs, with symlinks to the node's own tools. */
 export const getToolsLayer = ({ layout, node }: NodeContext): string =>
   join(layout.nodeTools(node.name), "layer");
 
@@ -162,8 +163,9 @@ export const getUserMounts = ({ node }: Pick<NodeContext, "node">): NodeMount[] 
     }));
 
 /**
- * A clone may read the files that the original has mounted, but must not change them, nor reach the
- * host's services. A read-only mount doesn't prevent that for sockets, named pipes and devices.
+ * Returns the user's mounts as a clone gets them. A clone may read the files that the original has
+ * mounted, but must not change them, nor reach the host's services. A read-only mount doesn't
+ * prevent that for sockets, named pipes and devices.
  */
 function getUserMountsForClone(context: NodeContext): NodeMount[] {
   const mounts: NodeMount[] = [];

@@ -149,7 +149,10 @@ function toolScripts(context: NodeContext): Record<string, string> {
   };
 }
 
-/** @param fromPath the user's etcdutl */
+/**
+ * Returns the script that runs upstream's etcdutl on a node.
+ * @param fromPath the user's etcdutl
+ */
 function upstreamEtcdutl(etcd: string, fromPath: string | undefined): string {
   const ofRelease = join(dirname(etcd), "etcdutl");
   const program = existsSync(ofRelease) ? locateOnNode(ofRelease) : fromPath;
@@ -163,8 +166,8 @@ const refuse = (message: string, exitCode: number): string =>
   `#!/bin/sh\necho ${shellQuote(message)} >&2\nexit ${exitCode}\n`;
 
 /**
- * etcdctl fails if a flag is also set by its variable, so the shell itself can't export the
- * defaults.
+ * Returns shell code that gives an etcdctl variable a default, unless its flag is given. etcdctl
+ * fails if a flag is also set by its variable, so the shell itself can't export the defaults.
  */
 function defaultUnlessGiven(variable: string, value: string): string {
   const flag = `--${variable.slice("ETCDCTL_".length).toLowerCase()}`;

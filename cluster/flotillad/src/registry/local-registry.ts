@@ -147,8 +147,8 @@ export class LocalRegistry {
   }
 
   /**
-   * Under Docker Compose, LoadBalancer addresses are on this container's loopback interface.
-   * 0.0.0.0 would take the port from them.
+   * Returns the addresses on which the registry listens. Under Docker Compose, LoadBalancer
+   * addresses are on this container's loopback interface. 0.0.0.0 would take the port from them.
    */
   private listAddresses(): string[] {
     const { driver, bindAddress } = this.deps;

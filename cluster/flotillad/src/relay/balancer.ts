@@ -11,7 +11,10 @@ const DIAL_TIMEOUT_MS = 1000;
  */
 const CONNECT_DEADLINE_MS = 3000;
 const RETRY_INTERVAL_MS = 100;
-/** Without redispatch, HAProxy retries the same server three times, one second apart. */
+/**
+ * The delay before another attempt to connect to the same server. Without redispatch, HAProxy
+ * retries the same server three times, one second apart.
+ */
 const TURNAROUND_MS = 1000;
 /**
  * After an outage of this length, no restart explains it, and clients are disconnected at once.
@@ -32,8 +35,8 @@ export class Balancer {
   /** The servers whose last dial has failed, and when a waiting client may next dial them. */
   private readonly nextRetryMs = new Map<ApiServer, number>();
   /**
-   * "booting" until a backend has accepted a connection. `sinceMs` is when a client first found
-   * none that does.
+   * The API's availability. It is "booting" until a backend has accepted a connection. `sinceMs` is
+   * when a client first found none that does.
    */
   private api: { state: "booting" | "up" } | { state: "down"; sinceMs: number } = {
     state: "booting",
@@ -92,6 +95,7 @@ export class Balancer {
   }
 
   /**
+   * Returns whether the caller may dial a server now, and if so takes this interval's attempt.
    * While a cluster boots, a dozen clients wait. One attempt per interval tells all of them whether
    * a backend is still down.
    */

@@ -37,9 +37,10 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
 }
 
 /**
- * The relay stands for many clients, but has one address. conntrack remembers an unanswered SYN for
- * two minutes, and sends the next one from that port to the same dead pod. The kernel's own choice
- * repeats ports within seconds, so they are used in turn instead.
+ * Opens a connection from the next source port. The relay stands for many clients, but has one
+ * address. conntrack remembers an unanswered SYN for two minutes, and sends the next one from that
+ * port to the same dead pod. The kernel's own choice repeats ports within seconds, so they are used
+ * in turn instead.
  */
 function dialFromNextPort(clock: Clock, host: string, port: number): Promise<Socket> {
   const localPort = SOURCE_PORTS.first + (connectionCount++ % SOURCE_PORTS.count);

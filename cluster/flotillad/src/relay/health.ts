@@ -5,7 +5,7 @@ export interface BalancerSettings {
   checkTimeoutMs: number;
   /** A server is down after this many consecutive failed checks. */
   fall: number;
-  /** It is up again after this many consecutive successful ones. */
+  /** A server is up again after this many consecutive successful checks. */
   rise: number;
   /** Whether a connection that one server doesn't accept goes to another. */
   redispatch: boolean;

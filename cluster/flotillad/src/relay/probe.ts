@@ -6,7 +6,10 @@ import type { BalancerSettings } from "./health.ts";
 
 /** The interval of checks until an API server is ready for the first time. */
 const STARTUP_INTERVAL_MS = 300;
-/** HAProxy's default of three failed checks, two seconds apart. */
+/**
+ * How long an API server may be without etcd. This is HAProxy's default of three failed checks, two
+ * seconds apart.
+ */
 const MAX_WITHOUT_ETCD_MS = 6000;
 
 type ProbeResult = "ready" | "unready" | "no etcd" | "broken" | "unreachable" | "timeout";
@@ -19,7 +22,10 @@ const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
  * a loaded host the only API server may be slow for a while, and its clients then have to wait.
  */
 export class Probe {
-  /** Without a context, each attempt to connect would create one, with the host's CAs. */
+  /**
+   * The HTTPS agent of the checks. Without a shared TLS context, each attempt to connect would
+   * create one, with the host's CAs.
+   */
   private readonly agent = new Agent({
     keepAlive: true,
     maxSockets: 1,

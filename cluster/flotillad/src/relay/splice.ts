@@ -2,8 +2,8 @@ import { connect, type Socket } from "node:net";
 import type { Clock } from "@flotilla/base";
 
 /**
- * A node that loses power doesn't close its connections. Go's dialer and haproxy probe idle ones,
- * too.
+ * The idle time before TCP keepalive probes. A node that loses power doesn't close its connections.
+ * Go's dialer and haproxy probe idle ones, too.
  */
 const KEEPALIVE_MS = 15_000;
 

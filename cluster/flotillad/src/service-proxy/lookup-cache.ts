@@ -20,6 +20,7 @@ export class LookupCache {
   }
 
   /**
+   * Returns the cached result for a key, or loads it.
    * @param isFinal whether an error from `load` is authoritative (such as NotFound), so that the
    *   stale result must not be used
    */

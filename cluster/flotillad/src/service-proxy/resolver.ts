@@ -35,7 +35,10 @@ export interface Backend {
   tls?: string;
   /** The Host header to send, if it differs from the client's. */
   host?: string;
-  /** @throws ProxyError */
+  /**
+   * Opens a connection to the backend.
+   * @throws ProxyError
+   */
   connect(): Promise<Socket>;
   /** Returns the error for a connection that was accepted but gave no HTTP response. */
   noResponseError(): Promise<ProxyError>;
@@ -54,6 +57,7 @@ export class Resolver {
   }
 
   /**
+   * Returns the backend for a Service.
    * @param secure whether the client uses TLS
    * @throws ProxyError
    */
@@ -134,7 +138,10 @@ export class Resolver {
     };
   }
 
-  /** @throws ProxyError */
+  /**
+   * Returns the routes of all Ingresses and HTTPRoutes.
+   * @throws ProxyError
+   */
   hostRoutes(): Promise<HostRoute[]> {
     const result = this.cache.get("routes", async (signal) => {
       const list = async <T>(type: ResourceType<T>): Promise<T[]> => {
@@ -177,7 +184,10 @@ export class Resolver {
     ];
   }
 
-  /** @throws ProxyError */
+  /**
+   * Reads a Service through the cache.
+   * @throws ProxyError
+   */
   async find({ namespace, name }: ServiceRef): Promise<Service> {
     const load = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
     const service = await this.cache

@@ -3,9 +3,9 @@ import type { Gateway, HttpRoute } from "@flotilla/api/gateway-api.ts";
 
 /** A hostname that an Ingress or a Gateway serves, and its proxy. */
 export interface HostRoute {
-  /** "web.example.com", "*.example.com", or "" for all hosts. */
+  /** The host to match: "web.example.com", "*.example.com", or "" for all hosts. */
   host: string;
-  /** The object that defines it: "ingress default/web". */
+  /** The object that defines the route, such as "ingress default/web". */
   source: string;
   /** The proxy's IP address. Undefined until one is assigned. */
   address: string | undefined;

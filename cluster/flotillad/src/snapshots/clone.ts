@@ -273,7 +273,10 @@ function relocator(
   return (text) => text.replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
 }
 
-/** Edited static pod manifests and kubelet configurations have the original's addresses. */
+/**
+ * Rewrites the addresses in a node's configuration files. Edited static pod manifests and kubelet
+ * configurations have the original's addresses.
+ */
 function relocateConfigFiles(root: string, relocate: (text: string) => string): void {
   const { manifests, kubelet } = nodeLayout(root);
   const names = unlessErrorCode(["ENOENT"], () => readdirSync(manifests)) ?? [];

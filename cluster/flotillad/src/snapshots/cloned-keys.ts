@@ -29,10 +29,13 @@ const HOST_ADDONS = {
   "Deployment.ingress": "deployments/kube-system/ingress",
   "StorageClass.standard": "storageclasses/standard",
 };
-/** The API server would add its CAs to those of the original. */
+/**
+ * The key of the ConfigMap with the client CAs, which a clone drops. The API server would add its
+ * CAs to those of the original.
+ */
 const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication";
 
-/** Pure. */
+/** Adapts the keys of an exported snapshot to the clone. Pure. */
 export function clonedKeys(exported: readonly KeyLine[], { ca, hasDisks }: Relocation): KeyLine[] {
   let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {

@@ -30,7 +30,9 @@ import { etcdDataDirectory } from "./node-files.ts";
 import { TIED_TO_PARENT } from "./owner.ts";
 import { buildDatabase } from "./upstream-etcd.ts";
 
-/** flotillad has all keys in memory, several times. */
+/**
+ * The maximum size of etcd's data in a snapshot. flotillad has all keys in memory, several times.
+ */
 export const MAX_ETCD_BYTES = 256 * 2 ** 20;
 const PAGE_KEYS = 500;
 const REQUEST_TIMEOUT_MS = 30_000;

@@ -32,7 +32,7 @@ export interface ExportFile {
   chaos: boolean;
   /** The addresses of the original's nodes, which are also in their files. */
   origin: { nodes: { name: string; address: string }[] };
-  /** In the order of their directories. */
+  /** The settings of the exported images, in the order of their directories. */
   images: ImageSettings[];
   /** Whether a clone denies access to the host even if the file is trusted. */
   deniesHostAccess?: boolean | undefined;
@@ -77,7 +77,10 @@ const SCHEMA = object(
   Object.keys(REQUIRED_FIELDS),
 );
 
-/** @throws StateFormatError, or ConfigFileError that lists every invalid field */
+/**
+ * Parses and validates the text of export.json.
+ * @throws StateFormatError, or ConfigFileError that lists every invalid field
+ */
 export function parseExportFile(json: string): ExportFile {
   // Another format has other fields, so it is checked before the schema.
   const header = tryParseYaml(json) as Partial<ExportFile> | undefined;

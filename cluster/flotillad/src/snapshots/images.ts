@@ -16,7 +16,7 @@ import type { SnapshotImages, SnapshotPaths } from "./store.ts";
 export interface ImageDeps {
   clock: Clock;
   layout: Layout;
-  /** Undefined unless Docker runs the cluster's pods. */
+  /** The Docker client. Undefined unless Docker runs the cluster's pods. */
   docker: Pick<Docker, "imageId"> | undefined;
 }
 
@@ -33,7 +33,10 @@ export function imageNames(keys: readonly KeyLine[]): string[] {
   );
 }
 
-/** Nothing writes to an image's files, so copies can share them. */
+/**
+ * Copies a directory tree as hard links. Nothing writes to an image's files, so copies can share
+ * them.
+ */
 async function linkTree(source: string, target: string): Promise<void> {
   mkdirSync(dirname(target), { recursive: true });
   await runAsOwner(["cp", "--archive", "--link", "--no-target-directory", source, target]);

@@ -11,7 +11,7 @@ import { parseDocument } from "yaml";
 import { MOUNT_POINTS, type NodeContext, readBaseLinks } from "../nodes/index.ts";
 import { EMPTY_DIR_VOLUMES } from "./archive/format.ts";
 
-/** Neither saved nor replaced. */
+/** Returns the paths on a node that are neither saved nor replaced. */
 const untouched = (): string[] => [
   "run",
   "var/log",
@@ -37,7 +37,10 @@ export function savedFiles({ spec, status, node, layout }: NodeContext): FileSel
   return { exclude, include: [EMPTY_DIR_VOLUMES] };
 }
 
-/** Restart counts revert, so new containers would append to the logs of old ones. */
+/**
+ * Returns the files that a restore replaces, which include the containers' logs. Restart counts
+ * revert, so new containers would append to the logs of old ones.
+ */
 export const replacedFiles = (): FileSelection => ({
   exclude: untouched(),
   include: ["var/log/pods", "var/log/containers"],

@@ -56,7 +56,10 @@ const hasPrefix = ({ value }: KeyLine, prefix: string): boolean =>
 
 export const isEncrypted = (line: KeyLine): boolean => hasPrefix(line, ENCRYPTED);
 
-/** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
+/**
+ * Checks that the stored pods and PersistentVolumes can be decoded.
+ * @throws UsageError if the objects that tell what a snapshot consists of can't be read
+ */
 export function requireReadable(keys: readonly KeyLine[]): void {
   for (const line of keys) {
     const resource = /^(pods|persistentvolumes)\//.exec(getKeyPath(line))?.[1];
@@ -68,7 +71,10 @@ export function requireReadable(keys: readonly KeyLine[]): void {
   }
 }
 
-/** Pod specs of custom resources are rarely deeper than 6 levels. */
+/**
+ * How deep to search an object for pod specs. Pod specs of custom resources are rarely deeper than
+ * 6 levels.
+ */
 const MAX_DEPTH = 16;
 
 const CONTAINER_FIELDS = ["containers", "initContainers", "ephemeralContainers"];

@@ -25,7 +25,7 @@ export class NotInPlaceError extends UsageError {
 export interface PlanInput {
   saved: readonly KeyLine[];
   live: readonly KeyLine[];
-  /** "" for the whole cluster. */
+  /** The namespace to restore, or "" for the whole cluster. */
   namespace: string;
   /** Whether an experiment has switched kube-proxy's mode, which a restore keeps. */
   keepsProxy: boolean;
@@ -33,10 +33,10 @@ export interface PlanInput {
 }
 
 export interface InPlacePlan {
-  /** They come before the puts. */
+  /** The keys to delete, before any are put. */
   deletes: Buffer[];
   puts: KeyLine[];
-  /** Those of the pods and their volumes, relative to a node's. "*" matches any name. */
+  /** The pod and volume directories to replace, relative to a node's root. "*" matches any name. */
   directories: string[];
   /** The nodes whose kubelets know a pod that is replaced, or will get one. */
   nodes: string[];
@@ -46,15 +46,18 @@ export interface InPlacePlan {
 
 interface Entry {
   line: KeyLine;
-  /** As `getKeyPath` returns it. */
+  /** The key's path, as `getKeyPath` returns it. */
   path: string;
-  /** Undefined if it is encrypted, or another client's. */
+  /** The decoded value. Undefined if it is encrypted, or if another client of etcd wrote it. */
   object: KubeObject | undefined;
-  /** The namespace that it belongs to, even if it is cluster-scoped. "" if there is none. */
+  /**
+   * The namespace that the object belongs to, even if it is cluster-scoped. "" if there is none.
+   */
   owner: string;
 }
 
 /**
+ * What a restore in place does with a key:
  * - "restore": it gets its saved value, or is deleted
  * - "keep": it describes something that keeps running
  * - "compare": something that keeps running was built from it, so it must not have changed
@@ -65,13 +68,19 @@ export const VOLUME_DIRECTORIES = "var/lib/volumes/*";
 const SYSTEM_NAMESPACES = ["kube-system", "kube-node-lease"];
 const SYSTEM_STATE = /^(leases|events|endpointslices|services\/endpoints|controllerrevisions)\//;
 const PROXY_OBJECTS = /^(daemonsets|configmaps)\/kube-system\/(kube-proxy|flotilla-addons)$/;
-/** See services/controller-manager/src/local-volumes/removal.ts. */
+/**
+ * The key prefix of the helper pods that delete volumes. See
+ * services/controller-manager/src/local-volumes/removal.ts.
+ */
 const DELETION_POD = "pods/kube-system/helper-pod-delete-";
 const PROVISIONED_PATH = /^\/var\/lib\/volumes\/\w[-.\w]*$/;
-/** These change when an object is changed and changed back. */
+/** The annotations that differ after an object is changed and changed back. */
 const REVISION_ANNOTATIONS = ["deprecated.daemonset.template.generation"];
 
-/** @throws NotInPlaceError */
+/**
+ * Plans the changes that restore a snapshot while the nodes keep running.
+ * @throws NotInPlaceError
+ */
 export function planInPlace(input: PlanInput): InPlacePlan {
   const { namespace, nowMs } = input;
   const saved = indexEntries(input.saved);
@@ -131,7 +140,10 @@ function planWrites(before: readonly Entry[], after: readonly Entry[], nowMs: nu
   return { deletes: deleted.map(({ line }) => line.key), puts };
 }
 
-/** The proxies would send requests to the pods' old addresses until the controller has started. */
+/**
+ * Marks the endpoints of a controller-managed slice as not ready. Otherwise the proxies would send
+ * requests to the pods' old addresses until the controller has started.
+ */
 function markEndpointsNotReady({ metadata, endpoints }: EndpointSlice): void {
   const manager = metadata.labels?.["endpointslice.kubernetes.io/managed-by"];
   if (manager !== "endpointslice-controller.k8s.io") return;
@@ -140,7 +152,10 @@ function markEndpointsNotReady({ metadata, endpoints }: EndpointSlice): void {
   }
 }
 
-/** The node doesn't reboot, so only its labels, taints and the like go back. */
+/**
+ * Gives a saved Node its live status. The node doesn't reboot, so only its labels, taints and the
+ * like go back.
+ */
 function keepNodeStatus({ line, path, object }: Entry, live: Entry | undefined): KeyLine {
   if (!path.startsWith("minions/") || !object) return line;
   return { ...line, value: Buffer.from(jsonText({ ...object, status: live?.object?.["status"] })) };
@@ -196,7 +211,10 @@ function getIntent(entry: Entry | undefined): unknown {
   return { ...rest, metadata: { ...identity, annotations: Object.fromEntries(kept) } };
 }
 
-/** Another namespace may have got a Service's address or port, or a volume, in the meantime. */
+/**
+ * Checks that a namespace can be restored on its own. Another namespace may have got a Service's
+ * address or port, or a volume, in the meantime.
+ */
 function requireUnclaimed(saved: Entries, live: Entries, namespace: string): void {
   if (SYSTEM_NAMESPACES.includes(namespace)) {
     throw new NotInPlaceError("the cluster's own components need it");
@@ -293,7 +311,10 @@ function locateVolume(volume: PersistentVolume, namespace: string): string[] {
   return [];
 }
 
-/** @param known has entries whose objects needn't be decoded again if their values are the same */
+/**
+ * Decodes etcd's keys into entries, by their IDs.
+ * @param known has entries whose objects needn't be decoded again if their values are the same
+ */
 function indexEntries(lines: readonly KeyLine[], known?: Entries): Entries {
   return new Map(
     lines.map((line) => {
@@ -326,7 +347,7 @@ function findOwner(path: string, object: KubeObject | undefined): string {
   return byResource[names[0] ?? ""] ?? metadata.namespace ?? "";
 }
 
-/** Latin-1 maps each byte to one character. */
+/** Returns an entry's key as a string. Latin-1 maps each byte to one character. */
 const getId = ({ line }: Pick<Entry, "line">): string => line.key.toString("latin1");
 
 const describePath = (path: string): string =>

@@ -37,7 +37,10 @@ import { volumeImages } from "./volumes.ts";
 
 const MANAGER = "kube-controller-manager";
 const NOT_FROZEN = ["etcd", "container-runtime", "cri-docker"];
-/** A request that an API server has sent just before it was frozen may still reach etcd. */
+/**
+ * How often the restored keys are written at most. A request that an API server has sent just
+ * before it was frozen may still reach etcd.
+ */
 const MAX_WRITE_ROUNDS = 3;
 const MANAGER_RETRY = { timeoutMs: 60_000, intervalMs: 50 };
 const DELETION_WAIT = { timeoutMs: 15_000, intervalMs: 500 };
@@ -59,7 +62,7 @@ export class InPlaceRestore {
   private readonly deps: SnapshotDeps;
   private readonly cluster: Cluster;
   private readonly source: Pick<Restore, "snapshot" | "keys">;
-  /** Empty for the whole cluster. */
+  /** The namespace to restore, or "" for the whole cluster. */
   readonly namespace: string;
   private readonly nowMs: number;
 
@@ -131,7 +134,10 @@ export class InPlaceRestore {
     return reachMember(deps.clock, deps.etcdClient(leader));
   }
 
-  /** Resolves to etcd's keys. It gives up silently, since a finalizer may never be removed. */
+  /**
+   * Waits for pending deletions. Resolves to etcd's keys. It gives up silently, since a finalizer
+   * may never be removed.
+   */
   private async waitForDeletions(etcd: Channel, signal: AbortSignal): Promise<KeyLine[]> {
     const { clock } = this.deps;
     let live: KeyLine[] = [];
@@ -271,6 +277,9 @@ export class InPlaceRestore {
   }
 }
 
-/** A snapshot's spec has been through JSON, which drops undefined fields. */
+/**
+ * Whether two objects are equal as JSON. A snapshot's spec has been through JSON, which drops
+ * undefined fields.
+ */
 const isSameJson = (a: object, b: object): boolean =>
   isDeepStrictEqual(JSON.parse(JSON.stringify(a)), JSON.parse(JSON.stringify(b)));

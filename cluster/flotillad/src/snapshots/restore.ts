@@ -37,8 +37,8 @@ import type { Snapshot } from "./store.ts";
 import { listVolumesOn, volumeImages } from "./volumes.ts";
 
 /**
- * More than a cluster writes between two restores, and more than the billion by which etcd's
- * documentation bumps a revision.
+ * How far a restore raises etcd's revision. This is more than a cluster writes between two
+ * restores, and more than the billion in etcd's documentation.
  */
 const REVISION_BUMP = 1e10;
 const DISCARD_TIMEOUT_MS = 10_000;
@@ -101,7 +101,7 @@ export class Restore {
   private readonly deps: SnapshotDeps;
   private readonly cluster: Cluster;
   private readonly staged = new Set<string>();
-  /** Undefined until `chooseRevision` has been called. */
+  /** The revision above which etcd continues. Undefined until `chooseRevision` has been called. */
   private revision: number | undefined;
 
   /**
@@ -248,7 +248,8 @@ export class Restore {
   }
 
   /**
-   * The volumes of a removed container outlive it, and their claims stay Bound. A snapshot from that
+   * Returns the nodes that the snapshot lacks, although it has PersistentVolumes on them. The
+   * volumes of a removed container outlive it, and their claims stay Bound. A snapshot from that
    * time has nothing to replace them with.
    */
   private listNodesWithUnsavedVolumes(): NodeHandle[] {

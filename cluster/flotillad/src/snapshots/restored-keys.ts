@@ -36,8 +36,8 @@ export function restoredKeys(
 }
 
 /**
- * No container runs after a restore. The node lifecycle controller does the same with the pods of a
- * node that is down.
+ * Marks a pod as not ready. No container runs after a restore. The node lifecycle controller does
+ * the same with the pods of a node that is down.
  */
 export function markNotReady({ status }: Pod, nowMs: number): void {
   for (const condition of status?.conditions ?? []) {

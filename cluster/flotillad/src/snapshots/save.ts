@@ -26,7 +26,10 @@ import {
   volumesOfOtherNodes,
 } from "./volumes.ts";
 
-/** An agent gives up after 30 seconds itself. The other nodes are frozen meanwhile. */
+/**
+ * Timeout for freezing a node. An agent gives up after 30 seconds itself. The other nodes are
+ * frozen meanwhile.
+ */
 const FREEZE_TIMEOUT_MS = 45_000;
 
 /** Returns why a cluster can't have snapshots, or undefined if it can. */
@@ -174,7 +177,10 @@ async function completeSnapshot(
   return { createdMs, spec, status, down, chaos, images };
 }
 
-/** On a busy host, members may miss the short timeout of one attempt. */
+/**
+ * Returns the node of etcd's leader, with retries. On a busy host, members may miss the short
+ * timeout of one attempt.
+ */
 const findLeader = (clock: Clock, cluster: Cluster): Promise<string> =>
   retry(clock, { timeoutMs: 10_000, intervalMs: 200 }, async () => {
     const [node] = (await cluster.leader("etcd"))?.split("_") ?? [];

@@ -18,7 +18,10 @@ export function usableSpaceBytes(path: string): number {
   return bavail * bsize - Math.min(MAX_RESERVED_BYTES, (blocks * bsize) / 20);
 }
 
-/** @throws UsageError */
+/**
+ * Checks that the disk of a path has room for this many bytes.
+ * @throws UsageError
+ */
 export function requireSpace(path: string, sizeBytes: number): void {
   const missingBytes = sizeBytes - usableSpaceBytes(path);
   if (missingBytes > 0) {

@@ -20,11 +20,13 @@ import { runChecksum, runVerify } from "./run-archive.ts";
 
 export interface SnapshotImages {
   /**
-   * Those of `flotilla image add`. If `isCopied`, the files are in the snapshot. Otherwise they are
-   * in a directory of the user.
+   * The images from `flotilla image add`. If `isCopied`, the files are in the snapshot. Otherwise
+   * they are in a directory of the user.
    */
   registered: { image: ProcessImage; isCopied: boolean }[];
-  /** Those in the host's image store, which keeps their layers as long as the snapshot exists. */
+  /**
+   * The images in the host's image store, which keeps their layers as long as the snapshot exists.
+   */
   pulled: StoredImage[];
   /** The ID of each image in Docker, by name. Their files aren't in the snapshot. */
   docker: Record<string, string>;
@@ -35,7 +37,7 @@ export interface Snapshot extends ClusterRecord {
   name: string;
   createdMs: number;
   sizeBytes: number;
-  /** As in `ClusterState`. */
+  /** The nodes that were stopped or killed individually. */
   down: string[];
   chaos: boolean;
   images: SnapshotImages;
@@ -106,7 +108,10 @@ export class SnapshotStore {
     this.install = install;
   }
 
-  /** @throws SpecError if the name is invalid */
+  /**
+   * Returns the paths of a snapshot's files.
+   * @throws SpecError if the name is invalid
+   */
   paths(name: string): SnapshotPaths {
     if (SNAPSHOT_NAME.test(name)) return snapshotPaths(join(this.directory, name));
     throw new SpecError(
@@ -137,7 +142,10 @@ export class SnapshotStore {
     return this.names().includes(name);
   }
 
-  /** @throws UsageError if there is no such snapshot, or UnusableSnapshotError */
+  /**
+   * Reads a snapshot's summary.
+   * @throws UsageError if there is no such snapshot, or UnusableSnapshotError
+   */
   get(name: string): Snapshot {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
@@ -173,7 +181,10 @@ export class SnapshotStore {
     if (damage) throw new DamagedSnapshotError(name, damage);
   }
 
-  /** @throws DamagedSnapshotError */
+  /**
+   * Reads a snapshot's etcd keys.
+   * @throws DamagedSnapshotError
+   */
   keys(name: string): KeyLine[] {
     const file = this.paths(name).keys;
     try {
@@ -261,7 +272,10 @@ export class SnapshotStore {
     );
   }
 
-  /** @throws UsageError if there is no such snapshot */
+  /**
+   * Deletes a snapshot.
+   * @throws UsageError if there is no such snapshot
+   */
   async remove(name: string): Promise<void> {
     const directory = this.requireDirectory(name);
     for (const file of [SUMMARY, MANIFEST]) rmSync(join(directory, file), { force: true });

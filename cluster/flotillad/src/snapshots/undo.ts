@@ -18,7 +18,7 @@ import type { Snapshot, SnapshotPaths, SnapshotStore } from "./store.ts";
 import { volumeDirectories } from "./volumes.ts";
 
 const PREFIX = "undo-";
-/** A snapshot only has the emptyDirs of this directory. */
+/** The kubelet's directory of pods, of which a snapshot only has the emptyDirs. */
 const PODS = "var/lib/kubelet/pods";
 const KEPT_NEWEST = 5;
 const KEPT_DAYS = 7;

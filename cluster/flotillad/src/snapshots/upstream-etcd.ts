@@ -19,7 +19,10 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { TIED_TO_PARENT } from "./owner.ts";
 
 const TIMEOUT_MS = 60_000;
-/** etcd takes the host and port of a unix:// URL as the name of a file. */
+/**
+ * The name of etcd's client socket. etcd takes the host and port of a unix:// URL as the name of a
+ * file.
+ */
 const CLIENT_SOCKET = "c:0";
 const MEMBER_FLAGS = [
   "--initial-advertise-peer-urls=unix://p:0",

@@ -20,8 +20,8 @@ import { decodeObject, getKeyPath, isEncrypted } from "./objects.ts";
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const MAX_MESSAGE_LENGTH = 1000;
 /**
- * A stored object of these may break the rules for new ones. A pod gets ephemeral containers, for
- * example.
+ * The resources that are validated as updates, because a stored object may break the rules for new
+ * ones. A pod gets ephemeral containers, for example.
  */
 const VALIDATED_AS_UPDATES = ["pods", "customresourcedefinitions", "ingresses"];
 const CONTEXT: WriteContext = { nowMs: 0, namespace: "", newUid: () => "", randomSuffix: () => "" };

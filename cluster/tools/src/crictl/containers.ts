@@ -285,7 +285,7 @@ export function addContainerCommands(program: Command, session: Session): void {
     });
 }
 
-/** crictl accepts states in any case. */
+/** Parses the value of --state, which is case-insensitive. */
 function stateName(text: string): string {
   if (!Object.hasOwn(STATES, text.toLowerCase())) {
     throw new Error("--state should be one of created, running, exited or unknown");

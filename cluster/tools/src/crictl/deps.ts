@@ -4,7 +4,10 @@ import type { UnaryMethod } from "@flotilla/rpc";
 
 export interface CrictlDeps {
   clock: Clock;
-  /** @throws RpcError */
+  /**
+   * Calls a CRI method at an endpoint.
+   * @throws RpcError
+   */
   call<Q, R>(endpoint: string, method: UnaryMethod<Q, R>, request: Q): Promise<R>;
   /** Returns the endpoint from CONTAINER_RUNTIME_ENDPOINT or /etc/crictl.yaml. */
   defaultEndpoint(): string;

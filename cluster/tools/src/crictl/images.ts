@@ -18,8 +18,8 @@ function namesOf({ repoTags, repoDigests }: Image): string[][] {
 }
 
 /**
- * With Docker and the process runtime, all nodes and the host share their images. So there is no
- * `rmi`.
+ * Adds crictl's image commands. With Docker and the process runtime, all nodes and the host share
+ * their images. So there is no `rmi`.
  */
 export function addImageCommands(program: Command, session: Session): void {
   const { call, print } = session;

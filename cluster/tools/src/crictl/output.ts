@@ -40,7 +40,10 @@ export function size(bytes: number, digits: number): string {
 export const enumName = (values: Record<string, number>, value: number): string =>
   Object.keys(values).find((name) => values[name] === value) ?? String(value);
 
-/** crictl's columns are at least 20 characters wide, including the three spaces between them. */
+/**
+ * Formats rows as a table. crictl's columns are at least 20 characters wide, including the three
+ * spaces between them.
+ */
 export const columns = (rows: readonly (readonly string[])[]): string =>
   table(rows.map((row) => row.map((cell) => cell.padEnd(17))));
 
@@ -54,7 +57,7 @@ export const formatStructured = (value: unknown, format: Format): string =>
     ? stringify(value, { sortMapEntries: true, lineWidth: 0 })
     : `${JSON.stringify(value, null, 2)}\n`;
 
-/** The values of a verbose response's `info` are JSON, by convention. */
+/** Parses the values of a verbose response's `info`, which are JSON by convention. */
 export const parseInfo = (info: Record<string, string>): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(info).map(([key, text]) => [key, /^[{[]/.test(text) ? JSON.parse(text) : text]),
@@ -62,7 +65,7 @@ export const parseInfo = (info: Record<string, string>): Record<string, unknown>
 
 export interface ListOptions {
   quiet?: boolean;
-  /** False with --no-trunc. */
+  /** Whether IDs are shortened. False with --no-trunc. */
   trunc: boolean;
   output: Format;
 }

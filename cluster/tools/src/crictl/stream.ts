@@ -4,7 +4,10 @@ import { openChannel } from "../kubectl/web-socket.ts";
 
 /** The channels of the remote command protocol. A message's first byte is its channel. */
 const CHANNEL = { stdin: 0, stdout: 1, stderr: 2, status: 3, resize: 4, close: 255 } as const;
-/** Only v5 can close stdin. containerd 1 has v4. */
+/**
+ * The supported versions of the remote command protocol. Only v5 can close stdin. containerd 1 has
+ * v4.
+ */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 
 /**

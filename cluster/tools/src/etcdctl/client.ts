@@ -27,7 +27,7 @@ export interface ClientOptions {
 
 /** One client address of a member. */
 export interface Endpoint {
-  /** As specified on the command line, with or without a scheme. */
+  /** The address as specified on the command line, with or without a scheme. */
   address: string;
   channel: Channel;
 }

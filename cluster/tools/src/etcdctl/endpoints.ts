@@ -217,6 +217,6 @@ function statusCells({
   ];
 }
 
-/** In this response, the term isn't in snake case. */
+/** Formats a member's status as JSON. In this response, the term isn't in snake case. */
 const statusJson = ({ header, ...rest }: StatusResponse): string =>
   `{"header":${json(header)},${json(rest).slice(1).replace('"raft_term"', '"raftTerm"')}`;

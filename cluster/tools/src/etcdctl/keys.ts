@@ -35,7 +35,10 @@ export interface RangeOptions {
   fromKey?: boolean;
 }
 
-/** @throws CtlError */
+/**
+ * Returns the key range that a command's arguments and options select.
+ * @throws CtlError
+ */
 export function parseKeyRange(
   args: readonly string[],
   { prefix, fromKey }: RangeOptions,

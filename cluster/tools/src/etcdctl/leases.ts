@@ -5,7 +5,7 @@ import type { Command, OptionValues } from "commander";
 import type { Add, Session } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, leaseHex, pairs } from "./output.ts";
 
-/** A lease is renewed after a third of its TTL. */
+/** How often a lease is renewed within its TTL. */
 const RENEWALS = 3;
 const leaseId = (text: string) =>
   idFromHex(text, (why) => `bad lease ID (${why}), expecting ID in Hex`);

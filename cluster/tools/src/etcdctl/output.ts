@@ -17,12 +17,15 @@ export class CtlError extends Error {
 /** The exit code for invalid arguments. */
 export const BAD_ARGS = 128;
 
-/** IDs are uint64 values: decimal strings in the API, hexadecimal in the output. */
+/** Formats an ID. IDs are uint64 values: decimal strings in the API, hexadecimal in the output. */
 export const hex = (id: string): string => BigInt.asUintN(64, BigInt(id)).toString(16);
 /** Leases are always shown with 16 digits. */
 export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
 
-/** @throws CtlError */
+/**
+ * Parses a hexadecimal ID into the API's decimal form.
+ * @throws CtlError
+ */
 export function idFromHex(text: string, problem: (why: string) => string): string {
   if (!/^[0-9a-f]{1,16}$/i.test(text)) {
     throw new CtlError(problem(`strconv.ParseUint: parsing "${text}": invalid syntax`), BAD_ARGS);

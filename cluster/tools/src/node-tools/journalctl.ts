@@ -5,7 +5,7 @@ import { findUnit, type NodeToolDeps } from "./units.ts";
 
 const FOLLOW_POLL_MS = 200;
 const DEFAULT_LINES = 10;
-/** What journalctl's --pager-end implies. */
+/** The number of lines that journalctl's --pager-end implies. */
 const PAGER_END_LINES = 1000;
 const DAY_MS = 86_400_000;
 

@@ -11,7 +11,7 @@ import { NodeAgentService } from "@flotilla/rpc/node";
 import { runNodeTool } from "./program.ts";
 import type { LogChunk, NodeToolDeps } from "./units.ts";
 
-/** Of a longer log, only the end is read. */
+/** How much of a log is read at most, from its end. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 
 function readLog(file: string, offset: number): LogChunk {

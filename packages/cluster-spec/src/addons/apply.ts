@@ -97,7 +97,10 @@ const accountAddons = (_spec: ClusterSpec): Addon[] => [
   addon(ClusterRoleBindings, proxierBinding),
 ];
 
-/** On other clusters, the kubelets connect the pods, or the user installs a network. */
+/**
+ * Whether the cluster gets the pod network addon. On other clusters, the kubelets connect the pods,
+ * or the user installs a network.
+ */
 const hasNetworkAddon = (spec: ClusterSpec): boolean =>
   spec.multiHost !== undefined ||
   (!getDistribution(spec).capabilities.ownKubelet && !spec.disableDefaultCNI);
@@ -108,7 +111,10 @@ const podNetworkAccess = (spec: ClusterSpec): Addon[] => [
   addon(ConfigMaps, accessConfig("pod-network", spec)),
 ];
 
-/** `init` creates these itself, in earlier phases. */
+/**
+ * Returns the objects for the kubelets' configuration and certificate rotation. `init` creates
+ * these itself, in earlier phases.
+ */
 const kubeletAddons = ({ kubeletConfiguration }: AddonConfig): Addon[] =>
   kubeletConfiguration === undefined
     ? []
@@ -132,13 +138,15 @@ const standaloneAddons = (config: AddonConfig): Addon[] => [
 ];
 
 /**
- * The addons of a cluster, like those of kubeadm's addon phase. Groups are applied in order, and
- * the objects of a group concurrently. Those that cluster startup waits for come first.
+ * Returns the addons of a cluster, like those of kubeadm's addon phase. Groups are applied in
+ * order, and the objects of a group concurrently. Those that cluster startup waits for come first.
  */
 const addonsOf = (config: AddonConfig): Addon[][] =>
   config.spec.federation ? federationAddons() : clusterAddons(config);
 
-/** A federation runs no pods, so it only needs its own kinds. */
+/**
+ * Returns the addons of a federation. A federation runs no pods, so it only needs its own kinds.
+ */
 const federationAddons = (): Addon[][] => [
   [
     addon(ClusterRoleBindings, ADMIN_BINDING),
@@ -246,7 +254,9 @@ async function applyGroups(
   return kept;
 }
 
-/** Key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":". */
+/**
+ * Returns the key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":".
+ */
 const keyOf = ({ kind, metadata }: KubeObject): string =>
   `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
 

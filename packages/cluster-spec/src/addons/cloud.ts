@@ -28,7 +28,10 @@ export const diskDriver: CSIDriver = {
   spec: { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "File" },
 };
 
-/** The volumes of this class outlive their node, unlike those of the default class. */
+/**
+ * The StorageClass of cloud disks. The volumes of this class outlive their node, unlike those of
+ * the default class.
+ */
 export const diskClass: StorageClass = {
   metadata: { name: "cloud-disk" },
   provisioner: DISK_DRIVER,

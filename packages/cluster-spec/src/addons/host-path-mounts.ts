@@ -17,7 +17,10 @@ export function hostPathMounts(
   };
 }
 
-/** On a host, Flotilla may be installed on a file system that the image's root doesn't include. */
+/**
+ * Returns the volumes and mounts that give an addon Flotilla's installation. On a host, Flotilla
+ * may be installed on a file system that the image's root doesn't include.
+ */
 export function addonMounts(
   { multiHost }: ClusterSpec,
   dirs: readonly string[],

@@ -72,7 +72,10 @@ export const kubeProxyConfig = (spec: ClusterSpec): ConfigMap =>
     }),
   });
 
-/** In the clone of an untrusted file, the API must not decide which files kube-proxy reads. */
+/**
+ * Whether kube-proxy reads its configuration from a ConfigMap. In the clone of an untrusted file,
+ * the API must not decide which files kube-proxy reads.
+ */
 export const hasProxyConfig = (spec: ClusterSpec): boolean =>
   getDistribution(spec).capabilities.proxyConfigFile && !spec.deniesHostAccess;
 

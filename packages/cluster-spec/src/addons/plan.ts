@@ -43,7 +43,7 @@ export function planAddon(
 export const isApplied = (live: KubeObject, desired: KubeObject): boolean =>
   matchesApplied(live, plain(desired));
 
-/** The object without undefined fields, as it is after being stored. */
+/** Returns the object without undefined fields, as it is after being stored. */
 const plain = (object: KubeObject): JsonObject => readJson(JSON.stringify(object));
 
 /**

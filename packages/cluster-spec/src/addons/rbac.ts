@@ -61,14 +61,14 @@ const nodeGrants = (hasAccounts: boolean): Grant[] => [
   },
 ];
 
-/** For the overlay between the pods of different hosts. */
+/** The permissions of the overlay between the pods of different hosts. */
 const POD_NETWORK: Grant = {
   name: "flotilla:pod-network",
   subject: account("pod-network"),
   rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LIST_WATCH }],
 };
 
-/** For the components of a cluster with a cloud provider. */
+/** The permissions of the components of a cluster with a cloud provider. */
 const CLOUD: Grant[] = [
   {
     // The same rules as upstream's role for this user.
@@ -264,7 +264,10 @@ export const podNetworkPermissions = () => objectsOf(POD_NETWORK);
 /** Returns the roles of Flotilla's components, each followed by the binding that grants it. */
 export const permissions = (config: PermissionOptions = {}) => grants(config).flatMap(objectsOf);
 
-/** The addon's controllers elect their leader with the controller manager's credentials. */
+/**
+ * Returns the RBAC objects for an addon's leader election. The addon's controllers elect their
+ * leader with the controller manager's credentials.
+ */
 export const createLeasePermissions = (lease: string) =>
   objectsOf({
     name: `flotilla:${lease}`,
@@ -280,7 +283,10 @@ export const createLeasePermissions = (lease: string) =>
     ],
   });
 
-/** In a federation, users can distribute objects of any kind. */
+/**
+ * Returns the RBAC objects of the federation's controllers. In a federation, users can distribute
+ * objects of any kind.
+ */
 export const federationPermissions = () =>
   objectsOf({
     name: "flotilla:federation",

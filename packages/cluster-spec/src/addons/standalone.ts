@@ -54,7 +54,10 @@ export const createStandaloneDaemonSets = (config: AddonConfig): DaemonSet[] => 
   ),
 ];
 
-/** Each API server asks the instance on its own node, so another node's failure has no effect. */
+/**
+ * The Service of the resource metrics API. Each API server asks the instance on its own node, so
+ * another node's failure has no effect.
+ */
 export const METRICS_SERVICE: Service = {
   apiVersion: "v1",
   kind: "Service",
@@ -66,7 +69,10 @@ export const METRICS_SERVICE: Service = {
   },
 };
 
-/** As in metrics-server's manifests, the server's certificate isn't verified. */
+/**
+ * The APIService of the resource metrics API. As in metrics-server's manifests, the server's
+ * certificate isn't verified.
+ */
 export const METRICS_API: APIService = {
   apiVersion: "apiregistration.k8s.io/v1",
   kind: "APIService",

@@ -24,7 +24,10 @@ function expiryText(date: Date): string {
   return `${month} ${day}, ${year} ${time.slice(0, 5)} UTC`;
 }
 
-/** @throws Error if the certificate is malformed */
+/**
+ * Returns when a certificate expires, in Unix milliseconds.
+ * @throws Error if the certificate is malformed
+ */
 export function parseExpiryMs(name: string, pem: string): number {
   try {
     return Date.parse(new X509Certificate(pem).validTo);

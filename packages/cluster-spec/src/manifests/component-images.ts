@@ -27,7 +27,10 @@ const formatImage = (component: string, binary?: Binary): string =>
 /** Whether an image runs a binary of one of the cluster's releases. */
 export const isUpstreamImage = (name = ""): boolean => name.startsWith(UPSTREAM_PREFIX);
 
-/** @param node matters during an upgrade */
+/**
+ * Returns the name of a component's image.
+ * @param node matters during an upgrade
+ */
 export const componentImage = (component: string, spec: DistributionSpec, node?: string): string =>
   formatImage(component, getDistribution(spec).findBinary(component, node));
 
@@ -97,7 +100,10 @@ export async function registerComponentImages(
   );
 }
 
-/** @param imageDir the directory of the registered images */
+/**
+ * Returns the directory with the commands of the components' images.
+ * @param imageDir the directory of the registered images
+ */
 export const getCommandsDir = (imageDir: string): string => join(dirname(imageDir), "tools");
 
 /**

@@ -18,25 +18,28 @@ import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
-/** kubeadm's timing, which tolerates more than a minute of slowness. */
+/** The timing of liveness probes. It is kubeadm's, and tolerates more than a minute of slowness. */
 const LIVENESS = {
   initialDelaySeconds: 10,
   periodSeconds: 10,
   timeoutSeconds: 15,
   failureThreshold: 8,
 };
-/** kubeadm probes only every 10 s. No traffic depends on it, but `flotilla status` does. */
+/**
+ * The timing of startup probes. kubeadm probes only every 10 s. No traffic depends on it, but
+ * `flotilla status` does.
+ */
 const STARTUP = { periodSeconds: 2, timeoutSeconds: 15, failureThreshold: 120 };
 const READINESS = { periodSeconds: 1, timeoutSeconds: 15, failureThreshold: 3 };
 /**
- * For scheduler and controller manager. No Service depends on their readiness, but
- * `flotilla status` and `kubectl get pods` show it.
+ * The timing of the scheduler's and the controller manager's readiness probes. No Service depends
+ * on them, but `flotilla status` and `kubectl get pods` show the result.
  */
 const CONTROLLER_READINESS = { periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 };
 
 /**
- * The static pods of a control plane node: four, and one more in a cloud. A federation runs no
- * pods, so it needs no scheduler.
+ * Returns the static pods of a control plane node: four, and one more in a cloud. A federation runs
+ * no pods, so it needs no scheduler.
  */
 const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
   isFederation
@@ -254,7 +257,7 @@ function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Static
   };
 }
 
-/** The cloud controller manager's config file, with the cloud's address and token. */
+/** Returns the cloud controller manager's config file, with the cloud's address and token. */
 export const cloudConfigFile = (layout: NodeLayout): string =>
   join(layout.kubernetes, "cloud.json");
 

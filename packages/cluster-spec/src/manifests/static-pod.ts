@@ -4,7 +4,10 @@ import { stringify } from "yaml";
 export interface HostPathVolume {
   name: string;
   hostPath: { path: string; type?: string | undefined };
-  /** By default, it is mounted at its path on the node, and is writable. */
+  /**
+   * How the container mounts the volume. By default, it is mounted at its path on the node, and is
+   * writable.
+   */
   mount?: { mountPath: string; readOnly?: boolean | undefined };
 }
 

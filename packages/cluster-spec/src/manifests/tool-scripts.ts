@@ -12,7 +12,7 @@ export const bundleScript = (install: Install, bundle: string, ...args: string[]
 export interface EtcdctlOptions {
   /** Upstream's etcdctl. Default: ours. */
   program?: string | undefined;
-  /** Shell commands that run before it. */
+  /** Shell commands that run before etcdctl. */
   setup?: readonly string[];
   /**
    * Whether the cluster runs our etcd, which can't read the data directories that upstream's

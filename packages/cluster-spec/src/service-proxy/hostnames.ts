@@ -26,7 +26,10 @@ export function normalizeHost(text = ""): string {
   return host.toLowerCase().replace(/\.$/, "");
 }
 
-/** Browsers never resolve these through DNS, so they are safe from DNS rebinding. */
+/**
+ * Whether a host is a local name. Browsers never resolve these through DNS, so they are safe from
+ * DNS rebinding.
+ */
 export const isLocal = (host: string): boolean =>
   host === "localhost" || host.endsWith(LOCAL) || isIP(host) !== 0;
 
@@ -54,7 +57,10 @@ export const renamedHost = (host: string): string | undefined =>
 
 const SUFFIXES = [`.svc${LOCAL}`, `.svc.${DNS_DOMAIN}`, ".svc"];
 
-/** Also parses in-cluster names: "web.default.svc.cluster.local" and "web.default.svc". */
+/**
+ * Parses a Service's hostname, including the in-cluster forms "web.default.svc.cluster.local" and
+ * "web.default.svc".
+ */
 export function clusterService(host: string): ServiceRef | undefined {
   const suffix = SUFFIXES.find((each) => host.endsWith(each));
   return suffix ? serviceIn(host.slice(0, -suffix.length)) : undefined;

@@ -133,7 +133,10 @@ async function drainAll(
   canceled.throwIfAborted();
 }
 
-/** If that fails, the nodes that were running start again. */
+/**
+ * Powers the nodes off, and updates the undo snapshot with their files. If that fails, the nodes
+ * that were running start again.
+ */
 async function shutDownAndSave(
   { cluster, resumeLater }: Context,
   names: readonly string[],

@@ -72,7 +72,10 @@ export async function restoreInPlace(
   }
 }
 
-/** It can't fall back to a reboot, which would discard the changes in all other namespaces. */
+/**
+ * Restores one namespace in place. It can't fall back to a reboot, which would discard the changes
+ * in all other namespaces.
+ */
 export async function restoreNamespace(
   context: Context,
   restore: Restore,

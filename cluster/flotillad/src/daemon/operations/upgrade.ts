@@ -56,8 +56,8 @@ interface UpgradeOptions extends Startup {
 }
 
 /**
- * The command's timeout applies to each component. An interruption stops the upgrade before the
- * next one.
+ * Upgrades a cluster to another upstream release, one component at a time. The command's timeout
+ * applies to each component. An interruption stops the upgrade before the next one.
  * @param source a version, or the absolute path of a directory
  * @throws UsageError, SpecError or DataLossError before anything has changed, or Error if it can be resumed
  */
@@ -294,7 +294,10 @@ function installTarget(
   });
 }
 
-/** No component may be restarted while another is down, or etcd could lose its quorum. */
+/**
+ * Waits until the control plane is up. No component may be restarted while another is down, or etcd
+ * could lose its quorum.
+ */
 async function waitForControlPlane(
   cluster: Cluster,
   { clock }: Pick<UpDeps, "clock">,

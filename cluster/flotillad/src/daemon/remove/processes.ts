@@ -22,8 +22,8 @@ import {
 
 const POLL_INTERVAL_MS = 50;
 /**
- * A process that is blocked in the kernel, for example on a dead network file system, doesn't even
- * exit on SIGKILL.
+ * How long to wait for killed processes to exit. A process that is blocked in the kernel, for
+ * example on a dead network file system, doesn't even exit on SIGKILL.
  */
 const EXIT_TIMEOUT_MS = 120_000;
 

@@ -30,7 +30,10 @@ import { findDaemon, findInNamespaces, findSupervised, killAll, nodeNames } from
 export interface RemovalDeps {
   clock: Clock;
   log: Logger;
-  /** @param endpoint the Docker endpoint that the cluster was created with, if known */
+  /**
+   * Returns a Docker client.
+   * @param endpoint the Docker endpoint that the cluster was created with, if known
+   */
   docker: (endpoint: string | undefined) => Docker;
   /** The cluster's link to the host. Undefined without root. */
   hostLink: Pick<Uplink, "close"> | undefined;
@@ -39,8 +42,8 @@ export interface RemovalDeps {
 const LOCK_ATTEMPTS = 5;
 
 /**
- * Firewall rules are matched by the name of the cluster's link. Without a spec, both IP families
- * are cleaned up.
+ * A placeholder network for removing the firewall rules of a cluster. Firewall rules are matched by
+ * the name of the cluster's link. Without a spec, both IP families are cleaned up.
  */
 const ANY_NETWORK: Network = {
   ...DEFAULT_NETWORK,
@@ -86,7 +89,10 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);
 }
 
-/** A loop device that a user has attached on a node would keep the node's disk in use. */
+/**
+ * Detaches the nodes' loop devices. A loop device that a user has attached on a node would keep the
+ * node's disk in use.
+ */
 function detachLoopDevices(layout: Layout): void {
   const namespaces = new ProcessNamespaces(join(layout.namespaces, "processes"));
   for (const name of nodeNames(layout)) {
@@ -122,7 +128,10 @@ function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined 
   }
 }
 
-/** Resolves to the Docker engine that ran the cluster's pods, if that is known. */
+/**
+ * Removes the cluster's Docker containers. Resolves to the Docker engine that ran the cluster's
+ * pods, if that is known.
+ */
 async function removeDockerContainers(
   layout: Layout,
   spec: ClusterSpec | undefined,

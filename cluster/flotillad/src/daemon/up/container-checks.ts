@@ -42,6 +42,7 @@ export async function waitForControlPlaneContainers(
 }
 
 /**
+ * Checks that the nodes' containers allow the cluster to start.
  * @throws Error if too few containers run for a quorum, or with the finding of `flotilla doctor` if
  *   no running node can be reached
  */

@@ -83,7 +83,10 @@ export async function createSpec(
   return { spec, status };
 }
 
-/** Upstream's binaries also run on the host, where their versions and flags are checked. */
+/**
+ * Describes the programs that a cluster file would run on the host. Upstream's binaries also run on
+ * the host, where their versions and flags are checked.
+ */
 function listPrograms({ file, patch }: ParsedRequest): string[] {
   const source = patch.upstream ? undefined : file?.upstream;
   return source?.startsWith("/") ? [`running the programs in ${source}`] : [];
@@ -135,8 +138,8 @@ async function chooseDistribution(
 }
 
 /**
- * The addon that gives it a pod network only has IPv4. In containers, only the claims of Flotilla's
- * kubelet lose writes in a power failure.
+ * Whether the nodes can run upstream's kubelet. The addon that gives it a pod network only has
+ * IPv4. In containers, only the claims of Flotilla's kubelet lose writes in a power failure.
  */
 function canRunUpstreamKubelet(
   { runtime, network }: ClusterSpec,

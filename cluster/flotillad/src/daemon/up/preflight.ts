@@ -122,7 +122,10 @@ export async function checkCluster(
   );
 }
 
-/** No finding is fatal for an existing cluster, because parts of it may still work. */
+/**
+ * Reports the host's problems as warnings. No finding is fatal for an existing cluster, because
+ * parts of it may still work.
+ */
 export async function warnAboutHost(
   { layout, state }: Cluster,
   deps: PreflightDeps,

@@ -96,7 +96,7 @@ export async function rollOut(
   }
 }
 
-/** A node's mounts are made when it boots. */
+/** Reboots a node, which is the only way to change its mounts. */
 function reboot(
   cluster: Cluster,
   node: NodeHandle,

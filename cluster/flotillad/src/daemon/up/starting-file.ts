@@ -11,5 +11,5 @@ export function markStarting(layout: Layout): Disposable {
   return { [Symbol.dispose]: () => clearStarting(layout) };
 }
 
-/** Also needed after a crash of flotillad. */
+/** Removes the file that marks the cluster as starting. A crash of flotillad leaves it behind. */
 export const clearStarting = (layout: Layout): void => rmSync(layout.startingFile, { force: true });

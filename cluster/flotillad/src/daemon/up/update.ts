@@ -63,7 +63,10 @@ export async function updateSpec(
   return toRemove;
 }
 
-/** @throws UsageError that ends with `consequence` */
+/**
+ * Checks that the user hasn't edited the manifests of these components.
+ * @throws UsageError that ends with `consequence`
+ */
 export function requireUneditedManifests(
   { layout, spec }: Cluster,
   components: readonly string[],

@@ -62,8 +62,8 @@ const abortCheck =
   };
 
 /**
- * The nodes aren't drained. As after a cloud has deleted an instance, the pod garbage collector
- * deletes their pods.
+ * Deletes the API objects of removed hollow nodes. The nodes aren't drained. As after a cloud has
+ * deleted an instance, the pod garbage collector deletes their pods.
  */
 async function deleteObjects(cluster: Cluster, deps: WaitDeps, deadlineMs: number): Promise<void> {
   const client = cluster.apiClient();

@@ -9,7 +9,10 @@ const MAX_NAMES = 5;
 
 const isReady = ({ status }: Pod): boolean => isConditionTrue(status?.conditions, "Ready");
 
-/** A pod whose containers may not restart has failed, and its controller replaces it. */
+/**
+ * Whether a pod has yet to become Ready. A pod whose containers may not restart has failed, and its
+ * controller replaces it.
+ */
 const isPending = (pod: Pod): boolean =>
   !pod.metadata.deletionTimestamp &&
   !["Succeeded", "Failed"].includes(pod.status?.phase ?? "") &&

@@ -34,7 +34,7 @@ import {
 /** What the steps of `waitUntilReady` share. */
 interface Wait {
   cluster: Cluster;
-  /** As it was at the beginning. Under Compose, workers join at any time. */
+  /** The spec at the beginning of the wait. Under Compose, workers join at any time. */
   spec: ClusterSpec;
   clock: Clock;
   steps: Steps;
@@ -96,7 +96,10 @@ export async function waitUntilReady(
   );
 }
 
-/** Everything in the cluster is up to kubeadm and its user. */
+/**
+ * Waits for the API of a blank cluster, if `kubeadm init` has run. Everything else is up to kubeadm
+ * and its user.
+ */
 async function finishBlankNodes(wait: Wait): Promise<void> {
   const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
   if (awaitsInit(cluster)) return;
@@ -163,7 +166,7 @@ async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Pr
   }
 }
 
-/** Resolves to false if nodes wait for a pod network. */
+/** Waits until the nodes are Ready. Resolves to false if nodes wait for a pod network. */
 async function waitForNodes(wait: Wait): Promise<boolean> {
   const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
   const { spec, state } = cluster;
@@ -181,7 +184,7 @@ async function waitForNodes(wait: Wait): Promise<boolean> {
   return areReady;
 }
 
-/** kubeadm's phase mark-control-plane. */
+/** Labels the nodes with their roles, like kubeadm's phase mark-control-plane. */
 async function addRoleLabels(
   { cluster, clock, deadlineMs, checkAbort }: Wait,
   client: ApiClient,

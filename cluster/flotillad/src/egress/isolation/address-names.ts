@@ -5,8 +5,9 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 export const MAX_NAMES = 1024;
 
 /**
- * No server has such an address, since they are reserved for benchmarks (RFC 2544 and RFC 5180).
- * 240.0.0.0/4 and 100::/16 would not leave a node, because kube-proxy uses them for its clients.
+ * The ranges of the placeholder addresses that blocked names resolve to. No server has such an
+ * address, since they are reserved for benchmarks (RFC 2544 and RFC 5180). 240.0.0.0/4 and 100::/16
+ * would not leave a node, because kube-proxy uses them for its clients.
  */
 export const PLACEHOLDERS = { IPv4: "198.18.248.0/21", IPv6: "2001:2::/64" };
 
@@ -51,7 +52,7 @@ export class AddressNames {
   }
 }
 
-/** An IPv6 address has several spellings. */
+/** Returns the canonical form of an address, since an IPv6 address has several spellings. */
 function normalize(address: string): string {
   const parsed = parseIp(address);
   return parsed ? formatIp(parsed) : address;

@@ -17,8 +17,9 @@ export const MAX_BLOCKED = 1024;
 const MAX_RESOLVED = 16_384;
 
 /**
- * Without a route, the kernel would discard a packet before the filter has seen it. So routes with
- * a higher metric than the uplink's lead to this interface, which leads nowhere.
+ * The interface for packets that have no other route. Without a route, the kernel would discard a
+ * packet before the filter has seen it. So routes with a higher metric than the uplink's lead to
+ * this interface, which leads nowhere.
  */
 const DEAD_END = { device: "blocked", metric: 4096 };
 
@@ -134,7 +135,10 @@ function renderSets(family: IpFamily): string {
   set blocked_ports_${family} { type ${type} . inet_proto . inet_service; ${blocked} }`;
 }
 
-/** Names other than the host's have no rules. Their addresses are added to the sets later. */
+/**
+ * Returns the nftables rules for an allowed destination. Names other than the host's have no rules.
+ * Their addresses are added to the sets later.
+ */
 function renderRule(network: Network, rule: EgressRule): string[] {
   if (rule.kind === "name" && rule.name !== HOST_NAME) return [];
 
@@ -151,7 +155,10 @@ const renderResolvedRules = (family: IpFamily): string => `
     ${destination(family)} @resolved_${family} goto allowed
     ${HAS_PORT} ${destination(family)} . th dport @resolved_ports_${family} goto allowed`;
 
-/** These rules have no verdict, because nftables skips the rest of a rule if its set is full. */
+/**
+ * Returns the rules that record blocked destinations. These rules have no verdict, because nftables
+ * skips the rest of a rule if its set is full.
+ */
 function renderRecordingRules(family: IpFamily): string {
   const ofFamily = `meta nfproto ${family.toLowerCase()}`;
   const key = `${destination(family)} . meta l4proto`;
@@ -183,7 +190,7 @@ export interface BlockedPacket {
   address: string;
   /** The IP protocol number. */
   protocol: number;
-  /** 0 if the protocol has no ports. */
+  /** The destination port, or 0 if the protocol has no ports. */
   port: number;
 }
 

@@ -38,7 +38,10 @@ export interface IsolatorDeps {
   random: Random;
   log: Logger;
   driver: Pick<Driver, "enterGateway">;
-  /** Undefined if the nodes are on a network that isn't Flotilla's. */
+  /**
+   * The cluster's link to the outside. Undefined if the nodes are on a network that isn't
+   * Flotilla's.
+   */
   uplink: Uplink | undefined;
 }
 

@@ -33,6 +33,7 @@ const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_
 );
 
 /**
+ * The part of an archive that a path is in:
  * - "content": inside a volume or an image. Its symlinks are resolved in containers, so they may
  *   point anywhere
  * - "root": the directory of a volume or an image

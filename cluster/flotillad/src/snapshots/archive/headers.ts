@@ -8,7 +8,7 @@ import { decodePath, encodePath } from "@flotilla/process/raw-paths.ts";
 import type { Header } from "tar-stream";
 
 export interface FileHeader extends Pick<Header, "type"> {
-  /** Like `linkname`, it is as `decodePath` returns it. */
+  /** The entry's path. Like `linkname`, it is in the form that `decodePath` returns. */
   name: string;
   linkname: string;
   size: number;
@@ -22,7 +22,10 @@ export interface FileHeader extends Pick<Header, "type"> {
 const RAW_NAME = "FLOTILLA.path";
 const RAW_LINKNAME = "FLOTILLA.linkpath";
 const XATTR_PREFIX = "FLOTILLA.xattr.";
-/** tar-stream replaces the mode 0 with a default. It doesn't write this bit. */
+/**
+ * A bit that keeps a mode from being 0. tar-stream replaces the mode 0 with a default. It doesn't
+ * write this bit.
+ */
 const MODE_IS_SET = 0o10000;
 
 export function encodeHeader({
@@ -51,7 +54,10 @@ export function encodeHeader({
   return { ...header, mode: header.mode | MODE_IS_SET, mtime: new Date(0), pax };
 }
 
-/** @throws Error if its time is invalid */
+/**
+ * Converts a tar header to a `FileHeader`.
+ * @throws Error if its time is invalid
+ */
 export function decodeHeader(header: Header): FileHeader {
   const pax = (header.pax ?? {}) as Record<string, string>;
   const readPath = (key: string) => pax[key] && decodePath(Buffer.from(pax[key], "base64"));

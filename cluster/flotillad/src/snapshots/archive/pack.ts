@@ -27,9 +27,9 @@ export interface PackJob {
 }
 
 export interface Tree {
-  /** Its path in the archive, such as "nodes/cp1". */
+  /** The tree's path in the archive, such as "nodes/cp1". */
   path: string;
-  /** The directories that it is merged from, as by overlayfs, the topmost first. */
+  /** The directories that the tree is merged from, as by overlayfs, the topmost first. */
   layers: string[];
   /** Paths in the tree that are left out. */
   exclude: string[];
@@ -93,8 +93,8 @@ export async function packArchive({
 }
 
 /**
- * Outside of volumes and images, it skips what belongs to the host or to Flotilla: symlinks, and
- * directories without files.
+ * Yields the entries of a tree at and below a path. Outside of volumes and images, it skips what
+ * belongs to the host or to Flotilla: symlinks, and directories without files.
  */
 function* walk(tree: Tree, path: string): Generator<Entry> {
   const source = locate(tree.layers, path);

@@ -193,7 +193,7 @@ class Unpacker {
     }
   }
 
-  /** Of a directory and its entries, only the entries are listed. */
+  /** Records a node's file for the report. An entry replaces its directory in the list. */
   private noteNodeFile(path: string): void {
     if (this.nodeFiles.at(-1) === dirname(path)) this.nodeFiles.pop();
     if (this.nodeFiles.length < MAX_REPORTED_PATHS) this.nodeFiles.push(path);

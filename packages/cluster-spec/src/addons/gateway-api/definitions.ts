@@ -4,7 +4,7 @@ import { grpcRoute, httpRoute } from "./routes.ts";
 import { object, type Schema } from "./schema.ts";
 
 const GROUP = "gateway.networking.k8s.io";
-/** Annotated on the CRDs for tools that check the cluster's Gateway API release. */
+/** The Gateway API release. The CRDs have it as an annotation, for tools that check it. */
 const RELEASE = "v1.4.0";
 
 const age = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };

@@ -9,7 +9,10 @@ export const rules = (schema: Schema, ...all: Rule[]): Schema => ({
   "x-kubernetes-validations": all.map(([rule, message]) => ({ rule, message })),
 });
 
-/** @param fields required ones have a name that ends in "!" */
+/**
+ * Returns the schema of an object.
+ * @param fields required ones have a name that ends in "!"
+ */
 export function object(fields: Record<string, Schema>, more: Schema = {}): Schema {
   const names = Object.keys(fields);
   const required = names.filter((name) => name.endsWith("!")).map((name) => name.slice(0, -1));
