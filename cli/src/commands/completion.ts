@@ -35,7 +35,10 @@ function candidates(program: Command, words: readonly string[]): string[] {
   return [
     ...help.visibleCommands(command).map((each) => each.name()),
     ...command.registeredArguments.flatMap((argument) => argument.argChoices ?? []),
-    ...help.visibleOptions(command).flatMap(({ long }) => long ?? []),
+    ...help
+      .visibleOptions(command)
+      .map(({ long }) => long)
+      .filter((long) => long !== undefined),
   ];
 }
 

@@ -61,10 +61,10 @@ export function expiryAdvice(nowMs: number, files = systemFiles): string | undef
 }
 
 const listExpired = (files: CertificateFiles, atMs: number): string[] =>
-  HOST_CERTIFICATES.flatMap(({ name, read }) => {
+  HOST_CERTIFICATES.filter(({ name, read }) => {
     const pem = read(files);
-    return pem !== undefined && parseExpiryMs(name, pem) < atMs ? [name] : [];
-  });
+    return pem !== undefined && parseExpiryMs(name, pem) < atMs;
+  }).map(({ name }) => name);
 
 /**
  * Reissues certificates with the same subject, SANs and key usages.

@@ -61,7 +61,11 @@ export function toInitFlags(source: string, path: string): Map<string, string> {
       `${path}: the kind must be InitConfiguration or ClusterConfiguration, not ${JSON.stringify(kind)}`,
     );
   });
-  return new Map(flags.flatMap(([name, value]) => (value ? [[name, value]] : [])));
+  const values = new Map<string, string>();
+  for (const [name, value] of flags) {
+    if (value) values.set(name, value);
+  }
+  return values;
 }
 
 function readDocuments(source: string, path: string): unknown[] {

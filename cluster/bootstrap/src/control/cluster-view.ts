@@ -64,7 +64,7 @@ export class ClusterView {
     const hosts = this.hosts.all().filter(({ name }) => only === undefined || name === only);
     const results = await Promise.allSettled(hosts.map(list));
     return new Map(
-      results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])),
+      results.filter((result) => result.status === "fulfilled").map(({ value }) => value),
     );
   }
 

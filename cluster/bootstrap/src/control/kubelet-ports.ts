@@ -13,7 +13,9 @@ const DEFAULT_PORT = 10250;
  */
 export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promise<string[]> {
   const running = new Set(
-    buildNodeStatuses(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])),
+    buildNodeStatuses(nodes)
+      .filter(({ state }) => state === "running")
+      .map(({ name }) => name),
   );
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;

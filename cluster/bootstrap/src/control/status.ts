@@ -63,17 +63,18 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
     pid: 0,
   }));
 
-  const others = pods.flatMap((pod) => {
+  const others: Omit<Component, "name" | "leader">[] = [];
+  for (const pod of pods) {
     const component = nameOf(pod);
     const node = pod.spec?.nodeName;
-    if (!component || !node) return [];
+    if (!component || !node) continue;
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
     const restarts = (pod.status?.containerStatuses ?? []).reduce(
       (sum, { restartCount = 0 }) => sum + restartCount,
       0,
     );
-    return [{ component, node, state, restarts, pid: 0 }];
-  });
+    others.push({ component, node, state, restarts, pid: 0 });
+  }
 
   const fromApi = [...others, ...kubelets].map(addName);
   const unready = new Set(

@@ -96,7 +96,9 @@ export async function readSample(
       ];
   const podQueries = [
     ...all(Nodes).map(({ metadata }) => ({ fieldSelector: `spec.nodeName=${metadata.name}` })),
-    ...owners.flatMap((owner) => podsOf(owner) ?? []),
+    ...owners
+      .map((owner) => podsOf(owner))
+      .filter((query) => query !== undefined && query !== null),
   ];
   await Promise.all(
     [...new Map(podQueries.map((query) => [JSON.stringify(query), query])).values()].map((query) =>
@@ -109,10 +111,10 @@ export async function readSample(
     ...(subject?.kind === Pods.kind ? [subject as Pod] : []),
     ...pods.filter((pod) => !isPodReady(pod)),
   ];
-  const podNodes = [...new Set(suspects.flatMap(({ spec }) => spec.nodeName ?? []))].slice(
-    0,
-    MAX_NODES,
-  );
+  const nodeNames = suspects
+    .map(({ spec }) => spec.nodeName)
+    .filter((name) => typeof name === "string");
+  const podNodes = [...new Set(nodeNames)].slice(0, MAX_NODES);
   await Promise.all(
     [...new Set([...census.unhealthyNodes, ...podNodes])].map((name) => getNamed(Nodes, name)),
   );

@@ -484,7 +484,9 @@ export class Cluster {
       if (node.container === "responsive") await node.start();
     };
     await Promise.all(
-      this.all().flatMap((node) => (this.state.down.includes(node.name) ? [] : [start(node)])),
+      this.all()
+        .filter((node) => !this.state.down.includes(node.name))
+        .map((node) => start(node)),
     );
   }
 

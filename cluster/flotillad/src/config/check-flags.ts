@@ -31,11 +31,11 @@ export async function checkFlags(
 ): Promise<void> {
   const check = componentCheck(install, spec, layout);
 
-  const nodeFlags = listNodes(spec).flatMap(({ name, kubeletFlags }) =>
-    kubeletFlags
-      ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }]
-      : [],
-  );
+  const nodeFlags = [];
+  for (const { name, kubeletFlags: flags } of listNodes(spec)) {
+    if (!flags) continue;
+    nodeFlags.push({ where: `kubelet of ${name}`, component: "kubelet" as const, flags });
+  }
   const all = COMPONENT_NAMES.map((component) => ({
     where: component as string,
     component,
@@ -44,7 +44,9 @@ export async function checkFlags(
 
   const known = before
     ? Object.values(before.flags).concat(
-        listNodes(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])),
+        listNodes(before)
+          .map(({ kubeletFlags }) => kubeletFlags)
+          .filter((flags) => flags !== undefined),
       )
     : [];
   const changed = [...all, ...nodeFlags].filter(

@@ -88,7 +88,9 @@ class Follower {
    */
   async addNew(cluster: Cluster): Promise<void> {
     const { layout } = cluster;
-    const names = readdirSync(layout.agents).flatMap((file) => WORKER_SOCKET.exec(file)?.[1] ?? []);
+    const names = readdirSync(layout.agents)
+      .map((file) => WORKER_SOCKET.exec(file)?.[1])
+      .filter((name) => name !== undefined);
     for (const name of names.sort(new Intl.Collator("en", { numeric: true }).compare)) {
       if (cluster.node(name) || !(await acceptsConnections(layout.agentSocket(name)))) continue;
       this.deps.log.info("adding the node of a new container", { node: name });

@@ -65,9 +65,9 @@ export class Readiness {
 
     // With FLOTILLA_CONTROL_PLANES=1, the containers cp2 and cp3 are idle, and
     // `docker compose up --wait` must not wait for them.
-    const controlPlanes = readdirSync(cluster.layout.agents).flatMap(
-      (file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? [],
-    );
+    const controlPlanes = readdirSync(cluster.layout.agents)
+      .map((file) => /^(cp\d+)\.sock$/.exec(file)?.[1])
+      .filter((name) => name !== undefined);
     for (const name of controlPlanes) if (!cluster.node(name)) mark(name);
   }
 

@@ -44,10 +44,11 @@ function podLog(
         readdirSync(join(dir, pod, entry)).map((run) => join(dir, pod, entry, run)),
       ),
   );
-  const dated = files.flatMap((path) => {
+  const dated: { path: string; mtimeMs: number }[] = [];
+  for (const path of files) {
     const mtimeMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs;
-    return mtimeMs === undefined ? [] : [{ path, mtimeMs }];
-  });
+    if (mtimeMs !== undefined) dated.push({ path, mtimeMs });
+  }
   return dated.sort((a, b) => b.mtimeMs - a.mtimeMs)[0]?.path;
 }
 

@@ -8,10 +8,11 @@ import { error, ok, skipped, type Verdict, warning } from "./report.ts";
 
 export function subnets({ spec: { network }, routes }: HostFacts): Verdict {
   const ranges = [network.nodeSubnet, ...getRanges(network, "IPv4")];
-  const clashes = ranges.flatMap((range) => {
+  const clashes: string[] = [];
+  for (const range of ranges) {
     const route = routes.find((other) => overlapsAny(range, [other]));
-    return route ? [`${range} overlaps the host's route to ${route}`] : [];
-  });
+    if (route) clashes.push(`${range} overlaps the host's route to ${route}`);
+  }
   if (clashes.length === 0) return ok(ranges.join(", "));
   return warning(
     `${clashes.join("; ")}. The host may not reach these addresses of the cluster, and pods can't reach the host's`,

@@ -57,7 +57,9 @@ export function splitFault(
 
 /** Returns the nodes whose pods or components a fault targets. */
 function nodesNamedBy({ kind }: Fault): string[] {
-  if (kind?.$case === "network") return kind.value.podFlows.flatMap(({ pod }) => pod?.node ?? []);
+  if (kind?.$case === "network") {
+    return kind.value.podFlows.map(({ pod }) => pod?.node).filter((node) => node !== undefined);
+  }
   return [findFaultNode({ kind }) ?? ""];
 }
 
@@ -95,13 +97,14 @@ function splitNetworkFault(
       ? { kind: { $case: "network", value: { ...fault, flows } } }
       : undefined;
 
-  const names = [...peers].flatMap(([name, cut]) => {
+  const names: string[] = [];
+  for (const [name, cut] of peers) {
     const reachable = cut.has("") ? [] : controlPlanes.filter((other) => !cut.has(other));
     if (reachable.length > 0 && reachable.length < controlPlanes.length) {
       throw partialCutError(name, controlPlanes);
     }
-    return reachable.length === 0 ? [name] : [];
-  });
+    if (reachable.length === 0) names.push(name);
+  }
   if (names.length === 0 && !real) throw partialCutError([...peers.keys()][0]!, controlPlanes);
   return { hollow: names.length > 0 ? hollowPartition(hollow, id, names) : undefined, real };
 }

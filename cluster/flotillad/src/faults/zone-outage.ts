@@ -25,7 +25,7 @@ export async function pinZone(cluster: Cluster, fault: Fault): Promise<Fault> {
     .filter((node) => node.zone && node.zone === zone && node.state === "running")
     .map(({ name }) => name);
   if (nodes.length > 0) return { kind: { $case: "power", value: { nodes, zone } } };
-  const zones = [...new Set(all.flatMap((node) => node.zone || []))].sort();
+  const zones = [...new Set(all.map((node) => node.zone).filter(Boolean))].sort();
   const available =
     zones.length > 0
       ? `available zones: ${zones.join(", ")}`

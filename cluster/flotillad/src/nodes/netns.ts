@@ -190,9 +190,9 @@ export class NetnsDriver implements Driver {
 
   /** Returns the names of the nodes, and "outer", whose networks are incomplete. */
   private interrupted(): string[] {
-    return readdirSync(this.dir).flatMap((name) =>
-      name.endsWith(".making") ? [name.slice(0, -".making".length)] : [],
-    );
+    return readdirSync(this.dir)
+      .filter((name) => name.endsWith(".making"))
+      .map((name) => name.slice(0, -".making".length));
   }
 
   async destroy(): Promise<void> {

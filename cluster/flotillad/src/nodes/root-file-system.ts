@@ -136,10 +136,11 @@ function getOwnDirectories({ spec, node, layout, driver }: NodeContext): NodeMou
 
 function getInstallation({ spec, status, install, driver }: NodeContext): NodeMount[] {
   const names = [...PROGRAMS, ...(spec.runtime === "containerd" ? CONTAINERD_PROGRAMS : [])];
-  const programs = names.flatMap((name) => {
+  const programs: NodeMount[] = [];
+  for (const name of names) {
     const path = findBinary(name, install.path);
-    return path ? [mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name))] : [];
-  });
+    if (path) programs.push(mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name)));
+  }
   // The logs of Docker's containers are symlinks into this directory.
   const dockerLogs = spec.runtime === "docker" ? [`${status.dockerRootDir}/containers`] : [];
 

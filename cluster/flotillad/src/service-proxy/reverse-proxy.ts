@@ -13,9 +13,9 @@ export class NoResponseError extends Error {
 type Headers = [name: string, value: string][];
 
 const headersOf = ({ rawHeaders }: IncomingMessage): Headers =>
-  rawHeaders.flatMap((name, at) =>
-    at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : [],
-  );
+  rawHeaders
+    .filter((_, index) => index % 2 === 0)
+    .map((name, pair) => [name, rawHeaders[2 * pair + 1]!]);
 
 const withoutHopByHop = (headers: Headers): Headers =>
   headers.filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));

@@ -31,9 +31,10 @@ export function decodeObject<T = KubeObject>(line: KeyLine): T | undefined {
 }
 
 export const listObjects = <T>(keys: readonly KeyLine[], resource: string): T[] =>
-  keys.flatMap(
-    (line) => (getKeyPath(line).startsWith(`${resource}/`) && decodeObject<T>(line)) || [],
-  );
+  keys
+    .filter((line) => getKeyPath(line).startsWith(`${resource}/`))
+    .map((line) => decodeObject<T>(line))
+    .filter((object) => object !== undefined);
 
 /**
  * Calls `edit` with each object whose path begins with `prefix`. It may change the object, or
@@ -44,11 +45,16 @@ export function editObjects<T = KubeObject>(
   prefix: string,
   edit: (object: T) => unknown,
 ): KeyLine[] {
-  return keys.flatMap((line) => {
+  const edited: KeyLine[] = [];
+  for (const line of keys) {
     const object = getKeyPath(line).startsWith(prefix) ? decodeObject<T>(line) : undefined;
-    if (!object) return [line];
-    return edit(object) === "delete" ? [] : [{ ...line, value: Buffer.from(jsonText(object)) }];
-  });
+    if (!object) {
+      edited.push(line);
+    } else if (edit(object) !== "delete") {
+      edited.push({ ...line, value: Buffer.from(jsonText(object)) });
+    }
+  }
+  return edited;
 }
 
 const hasPrefix = ({ value }: KeyLine, prefix: string): boolean =>

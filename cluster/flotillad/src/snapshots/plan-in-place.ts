@@ -108,10 +108,11 @@ export function planInPlace(input: PlanInput): InPlacePlan {
         ...(namespace ? volumeDirectories : [VOLUME_DIRECTORIES]),
       ]),
     ],
-    nodes: [...new Set(pods.flatMap(({ spec }) => spec?.nodeName || []))],
+    nodes: [...new Set(pods.map(({ spec }) => spec?.nodeName ?? "").filter(Boolean))],
     readyPods: listOf<Pod>(after, "pods")
       .filter(isReady)
-      .flatMap(({ metadata }) => metadata.uid ?? []),
+      .map(({ metadata }) => metadata.uid)
+      .filter((uid) => typeof uid === "string"),
   };
 }
 
@@ -258,8 +259,12 @@ function listClaims({ path, object }: Entry): string[] {
 
   const { spec, status } = object as Service;
   return [
-    ...(spec?.ports ?? []).flatMap(({ nodePort }) => (nodePort ? `the node port ${nodePort}` : [])),
-    ...(status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? `the address ${ip}` : [])),
+    ...(spec?.ports ?? [])
+      .filter(({ nodePort }) => nodePort)
+      .map(({ nodePort }) => `the node port ${nodePort}`),
+    ...(status?.loadBalancer?.ingress ?? [])
+      .filter(({ ip }) => ip)
+      .map(({ ip }) => `the address ${ip}`),
   ];
 }
 
@@ -354,7 +359,9 @@ const describePath = (path: string): string =>
   path.replace(/^minions/, "nodes").replace(/^services\/specs/, "services");
 
 const listOf = <T>(entries: readonly Entry[], resource: string): T[] =>
-  entries.flatMap(({ path, object }) => (path.startsWith(`${resource}/`) && (object as T)) || []);
+  entries
+    .filter(({ path, object }) => object && path.startsWith(`${resource}/`))
+    .map(({ object }) => object as T);
 
 const isReady = (object: Pod | Node | undefined): boolean =>
   isConditionTrue(object?.status?.conditions, "Ready");

@@ -57,5 +57,6 @@ export function readyPods(saved: readonly KeyLine[], down: readonly string[]): s
       ({ spec, status }) =>
         isConditionTrue(status?.conditions, "Ready") && nodes.has(spec?.nodeName),
     )
-    .flatMap(({ metadata }) => metadata.uid ?? []);
+    .map(({ metadata }) => metadata.uid)
+    .filter((uid) => typeof uid === "string");
 }

@@ -37,11 +37,13 @@ export function volumeImages(
 ): VolumeImage[] {
   if (spec.deniesHostAccess) return [];
 
-  return listObjects<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
+  const images: VolumeImage[] = [];
+  for (const volume of listObjects<PersistentVolume>(keys, "persistentvolumes")) {
     const directory =
       volume.metadata.annotations?.[LOCAL_PATH_FS_TYPE] && directoryOn(node, volume);
-    return directory ? [{ directory, sizeBytes: quantityValue(storageCapacity(volume)) }] : [];
-  });
+    if (directory) images.push({ directory, sizeBytes: quantityValue(storageCapacity(volume)) });
+  }
+  return images;
 }
 
 /**
@@ -67,9 +69,9 @@ export function unsavedNodeVolumes(keys: readonly KeyLine[]): string[] {
 
 /** Returns the directories that PersistentVolumes may have on a node, relative to the node's. */
 export const volumeDirectories = (keys: readonly KeyLine[], node: NodeSpec): string[] =>
-  listObjects<PersistentVolume>(keys, "persistentvolumes").flatMap(
-    (volume) => directoryOn(node, volume) ?? [],
-  );
+  listObjects<PersistentVolume>(keys, "persistentvolumes")
+    .map((volume) => directoryOn(node, volume))
+    .filter((directory) => directory !== undefined);
 
 /** Like `volumeDirectories`, for the bound PersistentVolumes that aren't tied to another node. */
 export function boundDirectories(keys: readonly KeyLine[], node: NodeSpec): string[] {

@@ -170,22 +170,22 @@ async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
   const before = new Map((await sample()).map(({ attributes, cpu }) => [attributes?.id, cpu]));
   await sleep(clock, SAMPLE_MS);
 
-  const rows = (await sample()).flatMap(({ attributes, cpu, memory, writableLayer }) => {
+  const rows: string[][] = [];
+  for (const { attributes, cpu, memory, writableLayer } of await sample()) {
     const earlier = before.get(attributes?.id);
-    if (!attributes || !cpu?.usageCoreNanoSeconds || !earlier?.usageCoreNanoSeconds) return [];
+    if (!attributes || !cpu?.usageCoreNanoSeconds || !earlier?.usageCoreNanoSeconds) continue;
 
     const usedNs = cpu.usageCoreNanoSeconds.value - earlier.usageCoreNanoSeconds.value;
     const elapsedNs = Number(BigInt(cpu.timestamp) - BigInt(earlier.timestamp));
-    const row = [
+    rows.push([
       shortId(attributes.id),
       attributes.metadata?.name ?? "",
       (elapsedNs > 0 ? (100 * usedNs) / elapsedNs : 0).toFixed(2),
       size(memory?.workingSetBytes?.value ?? 0, 4),
       size(writableLayer?.usedBytes?.value ?? 0, 4),
       String(writableLayer?.inodesUsed?.value ?? 0),
-    ];
-    return [row];
-  });
+    ]);
+  }
 
   print(columns([["CONTAINER", "NAME", "CPU %", "MEM", "DISK", "INODES"], ...rows]));
 }

@@ -82,7 +82,9 @@ async function show(deps: NodeToolDeps, options: Options): Promise<void> {
   const all = await deps.services(Action.LIST, "");
   const journal = new Journal(
     deps,
-    options.unit.length === 0 ? all : options.unit.flatMap((name) => findUnit(all, name) ?? []),
+    options.unit.length === 0
+      ? all
+      : options.unit.map((name) => findUnit(all, name)).filter((unit) => unit !== undefined),
   );
   const read = () => journal.read().filter(({ timeMs }) => timeMs >= sinceMs && timeMs <= untilMs);
   const format = (entry: JournalEntry) =>

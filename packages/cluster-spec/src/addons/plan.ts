@@ -53,11 +53,12 @@ const plain = (object: KubeObject): JsonObject => readJson(JSON.stringify(object
 function difference(from: Json, to: Json): Json | undefined {
   if (isDeepStrictEqual(from, to)) return undefined;
   if (!isJsonObject(from) || !isJsonObject(to)) return to;
-  const removed = Object.keys(from).flatMap((key) => (key in to ? [] : [[key, null]]));
-  const changed = Object.keys(to).flatMap((key) => {
-    const child = difference(from[key], to[key]);
-    return child === undefined ? [] : [[key, child]];
-  });
+  const removed = Object.keys(from)
+    .filter((key) => !(key in to))
+    .map((key) => [key, null]);
+  const changed = Object.keys(to)
+    .map((key) => [key, difference(from[key], to[key])])
+    .filter(([, child]) => child !== undefined);
   return Object.fromEntries([...removed, ...changed]);
 }
 

@@ -24,12 +24,13 @@ export function planLoadBalancers(
   const targets = (family: IpFamily) =>
     nodes
       .filter(isExternallyAccessible)
-      .flatMap(
+      .map(
         (node) =>
           node.status?.addresses?.find(
             (a) => a.type === "InternalIP" && getIpFamily(a.address) === family,
-          )?.address ?? [],
+          )?.address,
       )
+      .filter((address) => typeof address === "string")
       .sort();
   const rules = services.flatMap((service) =>
     (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) =>
@@ -59,9 +60,10 @@ function rulesOf(
       ? { preserveSource: [getIpFamily(address) === "IPv6" ? `${toIpv6(host)}/128` : `${host}/32`] }
       : {};
 
-  return (spec.ports ?? []).flatMap(({ name, port = 0, protocol = "TCP", nodePort }) => {
-    if (!nodePort || (protocol !== "TCP" && protocol !== "UDP")) return [];
-    return {
+  const rules: LoadBalancerRule[] = [];
+  for (const { name, port = 0, protocol = "TCP", nodePort } of spec.ports ?? []) {
+    if (!nodePort || (protocol !== "TCP" && protocol !== "UDP")) continue;
+    rules.push({
       key: `${protocol} ${joinHostPort(address, port)}`,
       protocol,
       address,
@@ -72,6 +74,7 @@ function rulesOf(
       ...(sources.length > 0 ? { sources } : {}),
       ...preserveSource,
       healthPort: spec.healthCheckNodePort || KUBE_PROXY_HEALTH_PORT,
-    };
-  });
+    });
+  }
+  return rules;
 }

@@ -56,7 +56,7 @@ export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<vo
 export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
   const pids = allPids();
   const daemons = new Set(pids.filter((pid) => isDaemon(pid, layout.state)));
-  const all = pids.flatMap((pid) => readStat(pid) ?? []);
+  const all = readStats(pids);
   return [
     ...recorded([join(layout.run, "watchdog.json")], log),
     ...all.filter(({ pid, session }) => daemons.has(pid) || daemons.has(session)),
@@ -88,19 +88,24 @@ export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
       .map((name) => join(directory, name)),
   );
   const labeled = allPids().filter((pid) => isLabeled(pid, layout.state));
-  return [...recorded(files, log), ...labeled.flatMap((pid) => readStat(pid) ?? [])];
+  return [...recorded(files, log), ...readStats(labeled)];
 }
 
+/** Reads the status of each of these processes that still exists. */
+const readStats = (pids: readonly number[]) =>
+  pids.map((pid) => readStat(pid)).filter((stat) => stat !== undefined);
+
 function recorded(files: readonly string[], log: Logger): ProcessId[] {
-  return files.flatMap((file) => {
+  const records: ProcessId[] = [];
+  for (const file of files) {
     try {
       const record = readRecord(file);
-      return record && !hasOtherRecord(record.pid, file) ? [record] : [];
+      if (record && !hasOtherRecord(record.pid, file)) records.push(record);
     } catch (error) {
       log.debug("could not read a process record", { file, error });
-      return [];
     }
-  });
+  }
+  return records;
 }
 
 /**
@@ -120,15 +125,17 @@ export function findInNamespaces(
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
   const networks = new Set(
     roots.flatMap((root) =>
-      files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? []),
+      files
+        .map((name) => networkAt(root + join(layout.namespaces, name)))
+        .filter((network) => network !== undefined),
     ),
   );
   for (const pid of ["self", 1] as const) networks.delete(readNamespaceId(pid, "net") ?? "");
 
   const inNetworks = () =>
-    allPids().flatMap(
-      (pid) => (networks.has(readNamespaceId(pid, "net") ?? "") && readStat(pid)) || [],
-    );
+    allPids()
+      .map((pid) => (networks.has(readNamespaceId(pid, "net") ?? "") ? readStat(pid) : undefined))
+      .filter((stat) => stat !== undefined);
   // The kernel reuses the inode numbers of deleted namespaces, so these must not be cached.
   const found = [...pods, ...inNetworks()];
 

@@ -171,7 +171,9 @@ async function waitForNodes(wait: Wait): Promise<boolean> {
   const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
   const { spec, state } = cluster;
 
-  const names = listNodes(spec).flatMap(({ name }) => (state.down.includes(name) ? [] : [name]));
+  const names = listNodes(spec)
+    .map(({ name }) => name)
+    .filter((name) => !state.down.includes(name));
   const areReady = await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
     nodesReady(cluster, clock, names, deadlineMs, report, checkAbort),
   );

@@ -202,7 +202,10 @@ export async function queryDns(
       received = Buffer.concat([received, chunk as Buffer]);
       if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) continue;
       const answers = decode(received.subarray(2)).answers ?? [];
-      const found = answers.flatMap((a) => (a.type === type ? [a.data as string] : []));
+      const found: string[] = [];
+      for (const answer of answers) {
+        if (answer.type === type) found.push(answer.data as string);
+      }
       return found.length > 0 ? found : undefined;
     }
     return undefined;
