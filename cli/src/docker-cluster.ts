@@ -12,7 +12,7 @@ import { isStdin } from "./input-file.ts";
  */
 export type RunProcess = (
   argv: readonly string[],
-  inherit?: boolean,
+  options?: { inherit?: boolean },
 ) => Promise<{ code: number; output: string }>;
 
 export interface DockerDeps {
@@ -182,7 +182,7 @@ export async function runInDocker(
   }
   const { code } = await deps.run(
     ["docker", "exec", deps.isTerminal ? "-it" : "-i", name, "flotilla", ...args],
-    true,
+    { inherit: true },
   );
   if (copies.length > 0) await deps.run(["docker", "exec", name, "rm", "-rf", ...copies]);
   return code;

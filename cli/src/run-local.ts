@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import type { RunProcess } from "./docker-cluster.ts";
 
 /** Runs a local process. The exit code is 127 if it can't be spawned. */
-export const runLocal: RunProcess = ([executable, ...args], inherit = false) =>
+export const runLocal: RunProcess = ([executable, ...args], { inherit = false } = {}) =>
   new Promise((resolve) => {
     const child = spawn(executable!, args, {
       stdio: inherit ? "inherit" : ["ignore", "pipe", "pipe"],

@@ -43,7 +43,7 @@ export function hostCommands(program: Command, context: Context): void {
 
   add(HOSTS, "Create simulated hosts to try init and join").action(async (args: string[]) => {
     const script = join(context.hostEnv.dist, "../examples/hosts/hosts.sh");
-    const { code } = await runLocal(["sh", script, ...args], true);
+    const { code } = await runLocal(["sh", script, ...args], { inherit: true });
     process.exitCode = code;
   });
 }

@@ -205,7 +205,7 @@ async function createOrUpdate(
       };
       context.print(nextSteps(started, context.hostEnv.command, context.hostEnv.removal));
     },
-    true,
+    { create: true },
   );
 }
 

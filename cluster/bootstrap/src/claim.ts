@@ -45,7 +45,10 @@ const pairedFileOf = (file: string): string =>
  * which are used if they are complete.
  * @param downloadsCAs whether the CAs are replaced by those of the cluster
  */
-export function foreignKeyChecks({ host }: HostLayout, downloadsCAs: boolean): Check[] {
+export function foreignKeyChecks(
+  { host }: HostLayout,
+  { downloadsCAs }: { downloadsCAs: boolean },
+): Check[] {
   const replaced = SHARED_FILES.filter(
     (file) => downloadsCAs || !existsSync(join(PKI, pairedFileOf(file))),
   );

@@ -127,7 +127,7 @@ async function preflight(
     ...controlPlaneChecks(layout),
     fileAvailable(join(KUBERNETES, "kubelet.conf")),
     ...machine.listChecks(nodeName),
-    ...foreignKeyChecks(layout, false),
+    ...foreignKeyChecks(layout, { downloadsCAs: false }),
   ];
   await runChecks(checks, ignored, terminal);
 }

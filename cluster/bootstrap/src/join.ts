@@ -159,7 +159,9 @@ async function preflight(
   const more = options.controlPlane
     ? [
         ...controlPlaneChecks(layout),
-        ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined),
+        ...foreignKeyChecks(layout, {
+          downloadsCAs: options.controlPlane.certificateKey !== undefined,
+        }),
       ]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks(

@@ -40,7 +40,7 @@ export async function withControl<T>(
   context: Context,
   options: CommonOptions,
   action: (session: Session) => Promise<T>,
-  create = false,
+  { create = false } = {},
 ): Promise<T> {
   const settings = readSettings(options, context.hostEnv);
   if (!create && (await targetsHostCluster(options, settings))) {

@@ -15,7 +15,7 @@ export class ControlError extends Error {
   override name = "ControlError";
   readonly usage: boolean;
 
-  constructor(message: string, usage: boolean) {
+  constructor(message: string, { usage = false } = {}) {
     super(message);
     this.usage = usage;
   }
@@ -40,22 +40,18 @@ function toControlError(error: unknown, method?: unknown): Error {
   const stack = metadata[STACK_METADATA_KEY];
   if (stack !== undefined) return new InvariantError(`in flotillad: ${decodeURI(stack)}`);
   if (code === Code.UNAVAILABLE) {
-    return new ControlError(
-      "flotillad exited unexpectedly; see its log, or run the command again",
-      false,
-    );
+    return new ControlError("flotillad exited unexpectedly; see its log, or run the command again");
   }
   if (code === Code.ABORTED && ERASING.includes(method)) {
-    return new ControlError(
-      `${message}. Nothing was erased. To erase it anyway, add --discard`,
-      false,
-    );
+    return new ControlError(`${message}. Nothing was erased. To erase it anyway, add --discard`);
   }
-  if (code === Code.PERMISSION_DENIED) return new ConsentError(message, true);
+  if (code === Code.PERMISSION_DENIED) return new ConsentError(message, { usage: true });
   if (code === Code.UNIMPLEMENTED) {
-    return new ControlError("this command is not supported on multi-host clusters yet", true);
+    return new ControlError("this command is not supported on multi-host clusters yet", {
+      usage: true,
+    });
   }
-  return new ControlError(message, code === Code.INVALID_ARGUMENT);
+  return new ControlError(message, { usage: code === Code.INVALID_ARGUMENT });
 }
 
 /** The connection to a cluster's flotillad. */

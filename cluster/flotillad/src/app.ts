@@ -66,7 +66,11 @@ export function deleteCluster(
 ): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot
-    ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, deps).outside().net, deps)
+    ? new HostLink(
+        layout.id,
+        new NetnsDriver(layout.namespaces, { isRoot: true }, deps).outside().net,
+        deps,
+      )
     : undefined;
   const docker = (endpoint: string | undefined) =>
     createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
@@ -195,7 +199,7 @@ function createDriver(
     return { driver: new ContainerDriver(layout, deps), uplink: undefined };
   }
   const scope = layout.scope ? new UserScope(layout.scope, deps.clock) : undefined;
-  const driver = new NetnsDriver(layout.namespaces, isRoot, { ...deps, scope });
+  const driver = new NetnsDriver(layout.namespaces, { isRoot }, { ...deps, scope });
   const uplink = isRoot
     ? new HostLink(layout.id, driver.outside().net, deps)
     : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });

@@ -15,7 +15,7 @@ export const drillSubcommand = (
   drill: Command,
   usage: string,
   summary: string,
-  isDefault = false,
+  { isDefault = false } = {},
 ): Command =>
   common(drill.command(usage, { isDefault }))
     .summary(summary)
@@ -41,7 +41,7 @@ export function drillCommands(
       "Breaks a healthy cluster with one to three hidden causes, and gives you a ticket. Without a subcommand, it runs `start`:\n\n  flotilla drill [--topic TOPIC] [--level 1-3] [--seed SEED]\n  flotilla drill --exam",
     );
 
-  drillSubcommand(drill, "start", "Break the cluster and print the ticket", true)
+  drillSubcommand(drill, "start", "Break the cluster and print the ticket", { isDefault: true })
     .addOption(
       new Option("--topic <topic>", "take the causes from one topic, or get a task").choices(
         Object.keys(TOPICS),

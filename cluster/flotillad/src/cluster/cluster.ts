@@ -408,7 +408,7 @@ export class Cluster {
       await this.reserveApiPort();
 
       for (const { name } of listNodes(this.spec)) {
-        const { kept } = this.prepare(name, restoreManifestsOn.includes(name));
+        const { kept } = this.prepare(name, { restore: restoreManifestsOn.includes(name) });
         for (const message of kept) steps.info(message);
       }
 
@@ -549,7 +549,7 @@ export class Cluster {
   }
 
   /** Writes a node's files according to the current spec. See `NodeProvisioner.prepare`. */
-  prepare(name: string, restore: boolean): PrepareResult {
+  prepare(name: string, { restore = false } = {}): PrepareResult {
     const result = this.provisioner.prepare(name, restore);
     this.prepared.add(name);
     return result;

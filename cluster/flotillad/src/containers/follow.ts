@@ -95,7 +95,7 @@ class Follower {
       if (cluster.node(name) || !(await acceptsConnections(layout.agentSocket(name)))) continue;
       this.deps.log.info("adding the node of a new container", { node: name });
       cluster.change({ ...cluster.spec, nodes: withNode(cluster.spec.nodes, "worker", { name }) });
-      cluster.prepare(name, false); // it starts when its agent is connected
+      cluster.prepare(name); // it starts when its agent is connected
     }
   }
 

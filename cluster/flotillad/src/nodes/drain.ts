@@ -50,7 +50,7 @@ export async function drain(
 ): Promise<void> {
   permit.require({ kind: "empty-dirs", node });
   await requireDrainable(client, node, purpose);
-  await cordon(client, node, true);
+  await cordon(client, node, { unschedulable: true });
 
   let why = "";
   let names: string[] = [];
@@ -63,7 +63,7 @@ export async function drain(
   });
   if (isDrained) return;
 
-  await cordon(client, node, false);
+  await cordon(client, node, { unschedulable: false });
   throw new Error(
     `${node} was not ${purpose}: ${names.join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
   );
@@ -72,7 +72,7 @@ export async function drain(
 export async function cordon(
   client: ApiClient,
   node: string,
-  unschedulable: boolean,
+  { unschedulable }: { unschedulable: boolean },
 ): Promise<void> {
   await client
     .patch(Nodes, node, { type: "merge", body: { spec: { unschedulable: unschedulable || null } } })

@@ -34,7 +34,7 @@ export class ManifestWriter {
    * recreated with `restore`, because moving a manifest away is the standard way to stop a static
    * pod.
    */
-  put(name: string, text: string, restore: boolean): Outcome {
+  put(name: string, text: string, { restore }: { restore: boolean }): Outcome {
     const file = join(this.dir, name);
     const hashes = this.hashes();
     const known = hashes[name];

@@ -18,7 +18,7 @@ test("a partially created node network is recreated, and the others are kept", {
   skip,
 }, async () => {
   const dir = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
-  const driver = new NetnsDriver(dir, true, { log: silentLogger });
+  const driver = new NetnsDriver(dir, { isRoot: true }, { log: silentLogger });
   const addresses = (node: NodeSpec) =>
     run([...driver.enterNode(node), "ip", "-4", "-brief", "address"]);
   const namespaceOf = (node: NodeSpec) =>

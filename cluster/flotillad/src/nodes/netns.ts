@@ -58,7 +58,11 @@ export class NetnsDriver implements Driver {
   /** Why systemd didn't take an agent into the scope. */
   private scopeError: Error | undefined;
 
-  constructor(dir: string, isRoot: boolean, deps: { log: Logger; scope?: UserScope | undefined }) {
+  constructor(
+    dir: string,
+    { isRoot }: { isRoot: boolean },
+    deps: { log: Logger; scope?: UserScope | undefined },
+  ) {
     this.dir = dir;
     this.isRoot = isRoot;
     this.log = deps.log;

@@ -334,15 +334,20 @@ export class NodeHandle implements AgentNode {
    */
   knownComponents(): NodeComponent[] {
     const { status } = this;
-    const exited = (service: boolean) => (component: string) => ({
-      ...EXITED,
-      component,
-      service,
-      restarts: 0,
-    });
+    const exited =
+      ({ service }: { service: boolean }) =>
+      (component: string) => ({
+        ...EXITED,
+        component,
+        service,
+        restarts: 0,
+      });
     if (!status) {
       const services = nodeServices(this.context).map(({ name }) => name);
-      return [...loggedComponents(this.podLogs).map(exited(false)), ...services.map(exited(true))];
+      return [
+        ...loggedComponents(this.podLogs).map(exited({ service: false })),
+        ...services.map(exited({ service: true })),
+      ];
     }
     if (this.container !== "silent") return status.components;
     return status.components.map((each) =>

@@ -57,7 +57,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
   writeNodeCredentials(layout, { spec, node, cas, env }, { restore });
   for (const [name, text] of Object.entries(options.kubeletFiles)) {
-    if (kubeletConfigWriter(layout).put(name, text, true) !== "edited") continue;
+    if (kubeletConfigWriter(layout).put(name, text, { restore: true }) !== "edited") continue;
     prepared.kept.push(
       `${node.name}: the kubelet's ${name} was edited and is left unchanged (${join(layout.kubelet, name)})`,
     );
@@ -78,7 +78,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const writer = manifestWriter(layout);
   for (const { component, path, text } of createManifests(spec, node)) {
     const name = basename(path);
-    switch (writer.put(name, text, restore)) {
+    switch (writer.put(name, text, { restore })) {
       case "edited":
         prepared.kept.push(
           `${node.name}: ${name} was edited and is left unchanged (${join(layout.manifests, name)})${yamlError(layout, name)}`,

@@ -66,7 +66,7 @@ export class Resolver {
     const all = tcpPorts(service);
     const ports = all.filter(({ port }) => ref.port === undefined || port === ref.port);
     const named = ref.portOrPod === undefined ? undefined : findPort(ports, ref.portOrPod);
-    const port = named ?? mainPort(ports, secure);
+    const port = named ?? mainPort(ports, { secure });
     const names =
       all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
     if (!port) {

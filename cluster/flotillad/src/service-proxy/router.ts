@@ -30,7 +30,7 @@ export class Router {
    * Routes a reverse proxy request by its host. Returns undefined for the index page.
    * @throws ProxyError
    */
-  async routeByHost(host: string, secure: boolean): Promise<Backend | undefined> {
+  async routeByHost(host: string, { secure }: { secure: boolean }): Promise<Backend | undefined> {
     const service = localService(host);
     if (service) return this.resolver.service(service, secure);
     const renamed = renamedHost(host);

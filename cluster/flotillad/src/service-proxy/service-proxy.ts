@@ -166,7 +166,7 @@ export class ServiceProxy {
    * @throws ProxyError
    */
   private async passThroughTls(socket: Socket, name: string | undefined): Promise<void> {
-    const backend = name && (await this.router.routeByHost(normalizeHost(name), true));
+    const backend = name && (await this.router.routeByHost(normalizeHost(name), { secure: true }));
     if (!backend) throw new ProxyError(404, "The start page has no TLS.");
     join(socket, await backend.connect());
   }
@@ -250,7 +250,7 @@ export class ServiceProxy {
       };
     }
     return {
-      backend: await this.router.routeByHost(normalizeHost(headers.host), false),
+      backend: await this.router.routeByHost(normalizeHost(headers.host), { secure: false }),
       path: url,
     };
   }

@@ -121,7 +121,10 @@ export class InPlaceRestore {
 
     if (!namespace) {
       if (down.length > 0) throw new NotInPlaceError(`${down[0]} was down`);
-      const hasSameSpec = isSameJson(restoredSpec(cluster.spec, spec, false), cluster.spec);
+      const hasSameSpec = isSameJson(
+        restoredSpec(cluster.spec, spec, { keepsNodes: false }),
+        cluster.spec,
+      );
       if (!hasSameSpec || !isSameJson(status, cluster.status)) {
         throw new NotInPlaceError("the cluster's nodes or settings have changed");
       }

@@ -65,7 +65,7 @@ function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): b
 export function restoredSpec(
   current: ClusterSpec,
   saved: ClusterSpec,
-  keepsNodes: boolean,
+  { keepsNodes }: { keepsNodes: boolean },
 ): ClusterSpec {
   const added = keepsNodes
     ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name))
@@ -332,7 +332,9 @@ export class Restore {
 
   private async restoreNodes(permit: Permit): Promise<void> {
     const { cluster, snapshot } = this;
-    const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasFixedNodes);
+    const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), {
+      keepsNodes: this.hasFixedNodes,
+    });
     for (const node of cluster.spec.nodes) {
       if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name, permit);
     }

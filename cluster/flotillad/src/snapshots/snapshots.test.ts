@@ -258,10 +258,11 @@ test("a restore keeps the host's ports, and under Compose the containers that we
     failover: "fast",
   });
   const summary = ({ nodes, apiPort, failover }: ClusterSpec) => [nodes.length, apiPort, failover];
-  assert.deepEqual(summary(restoredSpec(current, saved, false)), [2, 2, "default"]);
-  assert.deepEqual(summary(restoredSpec(current, saved, true)), [3, 2, "default"]);
+  assert.deepEqual(summary(restoredSpec(current, saved, { keepsNodes: false })), [2, 2, "default"]);
+  assert.deepEqual(summary(restoredSpec(current, saved, { keepsNodes: true })), [3, 2, "default"]);
   assert.equal(
-    restoredSpec({ ...current, deniesHostAccess: true }, saved, false).deniesHostAccess,
+    restoredSpec({ ...current, deniesHostAccess: true }, saved, { keepsNodes: false })
+      .deniesHostAccess,
     true,
   );
 });

@@ -97,7 +97,7 @@ async function ps(session: Session, options: PsOptions): Promise<void> {
 async function statusOf(
   { call }: Session,
   containerId: string,
-  verbose = false,
+  { verbose = false } = {},
 ): Promise<{ status: ContainerStatus; info: object }> {
   const { status, info } = await call(Runtime.containerStatus, { containerId, verbose });
   if (!status) throw new Error(`the runtime has returned no status for container "${containerId}"`);
@@ -105,7 +105,7 @@ async function statusOf(
 }
 
 async function inspect(session: Session, id: string, format: Format): Promise<void> {
-  const { status, info } = await statusOf(session, id, true);
+  const { status, info } = await statusOf(session, id, { verbose: true });
   const readable = {
     ...status,
     state: enumName(ContainerState, status.state),

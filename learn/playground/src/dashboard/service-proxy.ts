@@ -42,8 +42,9 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
     const { namespace, name, portOrPod } = target;
     const service = await api.get(Services, name, { namespace });
     const ports = tcpPorts(service);
-    const port = (portOrPod === undefined ? mainPort(ports, false) : findPort(ports, portOrPod))
-      ?.port;
+    const port = (
+      portOrPod === undefined ? mainPort(ports, { secure: false }) : findPort(ports, portOrPod)
+    )?.port;
     const address = service.spec?.clusterIP;
     if (!port || !address || address === "None") {
       return failure(502, `Service ${namespace}/${name} has no cluster IP or no such TCP port`);

@@ -12,10 +12,13 @@ test("a name without a port selects port 80, or the first suitable one", () => {
     { name: "metrics", port: 9100 },
     { name: "http", port: 80 },
   ] as PortOfService[];
-  assert.equal(mainPort(both, false)?.port, 80);
-  assert.equal(mainPort(both, true)?.port, 443);
-  assert.equal(mainPort([{ port: 6379 }, { port: 8080 }] as PortOfService[], false)?.port, 8080);
-  assert.equal(mainPort([{ port: 443 }] as PortOfService[], false)?.port, 443);
+  assert.equal(mainPort(both, { secure: false })?.port, 80);
+  assert.equal(mainPort(both, { secure: true })?.port, 443);
+  assert.equal(
+    mainPort([{ port: 6379 }, { port: 8080 }] as PortOfService[], { secure: false })?.port,
+    8080,
+  );
+  assert.equal(mainPort([{ port: 443 }] as PortOfService[], { secure: false })?.port, 443);
   assert.deepEqual(
     [findPort(both, "9100")?.name, findPort(both, "metrics")?.port, findPort(both, "web-0")],
     ["metrics", 9100, undefined],

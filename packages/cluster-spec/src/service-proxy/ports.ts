@@ -29,7 +29,7 @@ export const isWeb = ({ appProtocol, port = 0 }: PortOfService): boolean =>
  */
 export function mainPort(
   ports: readonly PortOfService[],
-  secure: boolean,
+  { secure }: { secure: boolean },
 ): PortOfService | undefined {
   const fitting = ports.filter((port) => isTls(port) === secure);
   return (
@@ -62,7 +62,7 @@ export function serviceHosts(service: Service): string[] {
   const { namespace, name } = service.metadata;
   if (service.spec?.type === "ExternalName") return [];
   const ports = tcpPorts(service);
-  const main = mainPort(ports, false);
+  const main = mainPort(ports, { secure: false });
   return ports
     .filter(isWeb)
     .map(

@@ -47,16 +47,18 @@ async function passGateAndCommit(
   // This restore replaces one that has never finished, so there is nothing more to lose.
   if (isRestoring(cluster.state)) return restore.commit(Gate.resume(cluster.state));
 
-  const commit = async (signal: AbortSignal, isFrozen: boolean) => {
+  const commit = async (signal: AbortSignal, { isFrozen }: { isFrozen: boolean }) => {
     const images = restore.listReplacedImages();
     const permit = await gate.pass(LOSSES, { signal, isFrozen, images });
     signal.throwIfAborted();
     await restore.commit(permit);
   };
-  if (!gate.needsSnapshot) return commit(canceled, false);
+  if (!gate.needsSnapshot) return commit(canceled, { isFrozen: false });
 
   try {
-    await whileFrozen(deps.clock, cluster.all(), canceled, (frozen) => commit(frozen, true));
+    await whileFrozen(deps.clock, cluster.all(), canceled, (frozen) =>
+      commit(frozen, { isFrozen: true }),
+    );
   } catch (error) {
     // A committed restore can't be canceled.
     if (isRestoring(cluster.state)) return;

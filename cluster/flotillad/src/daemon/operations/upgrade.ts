@@ -214,7 +214,9 @@ async function upgradeKubelet(
     await waitUntilReady();
     await waitForControlPlane(cluster, { clock }, options);
   } finally {
-    await retryUnavailable(clock, getDeadlineMs(), () => cordon(client, node, wasCordoned));
+    await retryUnavailable(clock, getDeadlineMs(), () =>
+      cordon(client, node, { unschedulable: wasCordoned }),
+    );
   }
 }
 

@@ -72,7 +72,7 @@ export async function rollOut(
 
     for (const { name } of changed) {
       touched.push(name);
-      for (const message of cluster.prepare(name, false).kept) steps.info(message);
+      for (const message of cluster.prepare(name).kept) steps.info(message);
     }
     await steps.step(
       "kubelets",
@@ -84,7 +84,7 @@ export async function rollOut(
 
     cluster.change(before);
     await configureAll();
-    for (const name of touched) cluster.prepare(name, false);
+    for (const name of touched) cluster.prepare(name);
     for (const node of rebooted) await node.power(PowerRequest_Action.REBOOT);
     for (const node of running) {
       if (settings.get(node) !== node.kubeletSettings) {
@@ -122,7 +122,7 @@ async function restartPods(
 ): Promise<void> {
   const pids = new Map((await node.components()).map(({ component, pid }) => [component, pid]));
   const checkAbort = cluster.watchFailures();
-  const { written } = cluster.prepare(node.name, false);
+  const { written } = cluster.prepare(node.name);
   if (written.length === 0) return;
   const { address } = node.context.node;
   const attempt = async () => {

@@ -21,7 +21,7 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
   const pending = new Map<string, Omit<Attempt, "isAccepted"> & { openedMs: number }>();
   let watching = new AbortController();
 
-  const finish = (key: string, isAccepted: boolean) => {
+  const finish = (key: string, { isAccepted }: { isAccepted: boolean }) => {
     const attempt = pending.get(key);
     if (attempt) graph.record({ ...attempt, isAccepted }, clock.monotonic());
     pending.delete(key);
@@ -34,7 +34,7 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
     if (type === "opened") {
       pending.set(key, { ...ends, openedMs: clock.monotonic() });
     } else {
-      finish(key, type !== "reset");
+      finish(key, { isAccepted: type !== "reset" });
     }
   };
 
@@ -64,7 +64,7 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
       }
 
       for (const [key, { openedMs }] of pending) {
-        if (clock.monotonic() - openedMs > CONNECT_TIMEOUT_MS) finish(key, false);
+        if (clock.monotonic() - openedMs > CONNECT_TIMEOUT_MS) finish(key, { isAccepted: false });
       }
       graph.publish(live, clock.monotonic());
     },

@@ -46,7 +46,7 @@ const chunk = Buffer.alloc(CHUNK_BYTES);
 export async function writeManifest({ directory, coversAttributes }: ManifestJob): Promise<void> {
   function* lines() {
     for (const path of walk(directory)) {
-      yield `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`;
+      yield `${formatLine(path, checksumFile(join(directory, path), { coversAttributes }))}\n`;
     }
   }
 
@@ -83,7 +83,7 @@ export async function verifyManifest({
       const found = paths.next().value;
       if (found === undefined || isWalkedBefore(listed, found)) return report(listed, "is missing");
       if (found !== listed) return report(found, "is not in the manifest");
-      if (line !== formatLine(found, checksumFile(join(directory, found), coversAttributes))) {
+      if (line !== formatLine(found, checksumFile(join(directory, found), { coversAttributes }))) {
         return report(found, "has changed");
       }
     }
@@ -96,7 +96,10 @@ export async function verifyManifest({
 }
 
 /** Returns the checksum of a file of any type. That of a directory doesn't cover its entries. */
-export function checksumFile(path: string, coversAttributes: boolean): string {
+export function checksumFile(
+  path: string,
+  { coversAttributes }: { coversAttributes: boolean },
+): string {
   const file = encodePath(path);
   const stats = lstatSync(file);
   const hash = startHash(stats.mode & constants.S_IFMT, stats.isFile() ? stats.size : 0);

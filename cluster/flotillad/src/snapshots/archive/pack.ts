@@ -148,7 +148,10 @@ class Packer {
 
     const header = this.readHeader(entry);
     const first = this.findFirstLink(entry);
-    this.checksums.set(path, this.checksums.get(first ?? path) ?? checksumFile(source, false));
+    this.checksums.set(
+      path,
+      this.checksums.get(first ?? path) ?? checksumFile(source, { coversAttributes: false }),
+    );
 
     if (first) return this.addHeader({ ...header, type: "link", linkname: first });
     if (stats.isDirectory()) return this.addHeader({ ...header, type: "directory" });
