@@ -182,7 +182,10 @@ async function write(
   }
 }
 
-/** The StatefulSet comes last, because its pod needs the others. */
+/**
+ * Returns a cluster's objects in the order in which they are applied. The StatefulSet comes last,
+ * because its pod needs the others.
+ */
 function objectsToApply({ objects, replicas }: ClusterWrite): KubeObject[] {
   const others = objects.filter(({ kind }) => kind !== "StatefulSet");
   const sets = objects.filter(({ kind }) => kind === "StatefulSet");

@@ -21,7 +21,7 @@ export const getToken = (key: string, { metadata, spec }: Stored<StatefulSet>): 
     Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0),
   );
 
-/** The cookie that the dashboard sets for a token (`Access` in flotillad). */
+/** Returns the cookie that the dashboard sets for a token (`Access` in flotillad). */
 export const getSessionCookie = (token: string): string => hmac(token, "cookie");
 
 function isEqual(actual: string, expected: string): boolean {

@@ -12,9 +12,9 @@ export interface Classroom extends Namespaced<KubeObject> {
     workers: number;
     /** Numbers or names of the labs that the students have to do. Empty: all count. */
     labs?: string[];
-    /** By student; 0 if missing. Changing it revokes the student's link. */
+    /** The version of each student's link, 0 if missing. Changing it revokes the link. */
     linkVersions?: Record<string, number>;
-    /** A duration such as "30m". */
+    /** How long a cluster may be unused before it is paused, such as "30m". */
     idleTimeout: string;
     /** Pauses all clusters, including those in use. */
     paused?: boolean;

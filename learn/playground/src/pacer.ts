@@ -1,16 +1,21 @@
 import type { Simulator } from "@flotilla/etcd/virtual";
 
-/** Simulated time advances in steps of this length. The real clock is checked between steps. */
+/**
+ * The length of the steps in which simulated time advances. The real clock is checked between them.
+ */
 const STEP_MS = 20;
 /**
- * A backlog beyond this is dropped, so a busy browser slows the cluster down instead of causing
- * failures in it.
+ * Maximum backlog of the simulation. The rest is dropped, so a busy browser slows the cluster down
+ * instead of causing failures in it.
  */
 const MAX_LAG_MS = 100;
 /** The window over which the actual speed is measured. */
 const MEASURED_MS = 2000;
 
-/** A new cluster first only waits for etcd's leader election, so that period is fast-forwarded. */
+/**
+ * The initial period that is fast-forwarded, because a new cluster only waits for etcd's leader
+ * election.
+ */
 const START = { durationMs: 400, speed: 20 };
 
 export interface RealTime {
@@ -45,7 +50,7 @@ export class Pacer {
     this.since = undefined;
   }
 
-  /** @param signal stops the clock */
+  /** Advances simulated time in step with real time until the signal is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { simulator, real } = this;
     let lastMs = real.nowMs();

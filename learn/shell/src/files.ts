@@ -58,7 +58,10 @@ export class FileTree {
     return at;
   }
 
-  /** @throws FileError */
+  /**
+   * Returns the contents of a file.
+   * @throws FileError
+   */
   read(path: string): string {
     const found = this.find(path);
     if (!found) throw new FileError(path, "No such file or directory");
@@ -66,7 +69,10 @@ export class FileTree {
     return found.text;
   }
 
-  /** @throws FileError if the parent directory is missing or read-only */
+  /**
+   * Creates or overwrites a file.
+   * @throws FileError if the parent directory is missing or read-only
+   */
   write(path: string, text: string): void {
     if (path === "/dev/null") return;
     const known = this.find(path);
@@ -128,7 +134,10 @@ export class FileTree {
     return at;
   }
 
-  /** @throws FileError if it doesn't exist or is read-only */
+  /**
+   * Removes a file or directory.
+   * @throws FileError if it doesn't exist or is read-only
+   */
   remove(path: string): void {
     if (!this.find(path)) throw new FileError(path, "No such file or directory");
     const { dir, name } = this.writableParent(path);

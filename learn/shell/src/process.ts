@@ -172,7 +172,10 @@ export class Process {
     return absolute(name, this.dir);
   }
 
-  /** @throws FileError with the name as the user has written it */
+  /**
+   * Reads a file, relative to the working directory.
+   * @throws FileError with the name as the user has written it
+   */
   read(name: string): string {
     try {
       return this.system.files.read(this.path(name));
@@ -202,7 +205,10 @@ export class Process {
     return raceAbort(this.signal, promise);
   }
 
-  /** @throws TerminatedError */
+  /**
+   * Waits for a delay, unless the process is killed first.
+   * @throws TerminatedError
+   */
   async sleep(delayMs: number): Promise<void> {
     let timer: Timer | undefined;
     const elapsed = new Promise<void>((resolve) => {

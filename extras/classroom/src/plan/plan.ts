@@ -131,7 +131,10 @@ function eventOf(
   return { event: { reason: "Paused", message: `Paused the cluster of ${student}: ${why}` } };
 }
 
-/** @param changes the number of clusters that this plan applies or deletes */
+/**
+ * Returns the condition that says whether the classroom is ready.
+ * @param changes the number of clusters that this plan applies or deletes
+ */
 function readiness(conflicts: readonly string[], changes: number): StatusCondition {
   if (conflicts.length > 0) {
     const message = `There are other StatefulSets with these names: ${conflicts.join(", ")}. Rename the classroom or the students`;

@@ -31,7 +31,7 @@ export interface ClusterObjects {
  */
 export type ClusterTemplate = readonly KubeObject[];
 
-/** @param text YAML documents */
+/** Parses a cluster template from YAML documents. */
 export const readTemplate = (text: string): ClusterTemplate =>
   parseAllDocuments(text)
     .map((document) => document.toJS() as KubeObject | null)

@@ -26,8 +26,8 @@ const INTERACTIVE_PATH = /\/(terminal|labs)(\?|$)/;
 const CONNECT_MS = 3000;
 
 /**
- * Open requests and WebSockets of one cluster, so that one student can't use up the proxy's memory
- * and file descriptors.
+ * Maximum number of open requests and WebSockets per cluster, so that one student can't use up the
+ * proxy's memory and file descriptors.
  */
 const MAX_CONNECTIONS_PER_CLUSTER = 200;
 
@@ -172,11 +172,14 @@ function unavailable(request: IncomingMessage, response: ServerResponse): void {
   }
 }
 
-/** The headers to forward, without hop-by-hop headers. */
+/** Returns the headers to forward, without hop-by-hop headers. */
 const forwardedHeaders = ({ headers }: IncomingMessage) =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name)));
 
-/** @param server host:port, with an IPv6 address in brackets */
+/**
+ * Starts the request that forwards a browser's request to a dashboard.
+ * @param server host:port, with an IPv6 address in brackets
+ */
 function requestTo(
   server: string,
   { method, url }: IncomingMessage,

@@ -4,7 +4,7 @@ import { type Clock, type Logger, rfc3339 } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { LAST_USED } from "../types.ts";
 
-/** The annotation is written at most this often. */
+/** Minimum interval between writes of a cluster's last-used annotation. */
 const PRECISION_MS = 60_000;
 
 /** Whether a request is a page navigation, as opposed to a request made by an open page. */

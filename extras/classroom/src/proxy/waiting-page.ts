@@ -1,4 +1,4 @@
-/** Served until the cluster's dashboard responds. It refreshes itself. */
+/** The page that is served until the cluster's dashboard responds. It refreshes itself. */
 export const WAITING_PAGE = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -24,8 +24,8 @@ export interface CollectorDeps {
  */
 const PERIOD_MS = 2 * 60_000;
 /**
- * A newly started cluster is polled this soon, because the request also sets the student's name,
- * which must happen before a lab starts.
+ * The collector's poll interval. A newly started cluster is polled this soon, because the request
+ * also sets the student's name, which must happen before a lab starts.
  */
 const POLL_INTERVAL_MS = 5000;
 const MANAGER = "flotilla-classroom-results";

@@ -11,7 +11,7 @@ export interface LabResults {
 }
 
 const TIMEOUT_MS = 30_000;
-/** The dashboard only accepts known Host headers. */
+/** The Host header of requests to a dashboard, which only accepts known hosts. */
 const HOST = "localhost";
 /** Results are stored in a ConfigMap, which has this size limit. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;

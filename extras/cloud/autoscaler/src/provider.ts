@@ -16,7 +16,7 @@ export interface Provider {
 
 /** The file for `--cloud-config`, as upstream's autoscaler reads it. */
 interface CloudConfig {
-  /** host:port */
+  /** The address of the cloud provider, as host:port. */
   address: string;
   key?: string;
   cert?: string;

@@ -35,8 +35,8 @@ export function canMove({ metadata, spec, ...pod }: Pod): boolean {
 }
 
 /**
- * The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is
- * higher.
+ * Returns the ratio of pod requests to the node's allocatable resources, for CPU or memory,
+ * whichever is higher.
  */
 export function utilization(node: Node, pods: readonly Pod[]): number {
   const usagePercent = (name: string) => {

@@ -41,9 +41,9 @@ export interface CloudContext {
 }
 
 export interface CloudController {
-  /** Upstream's name, which `--controllers` accepts. */
+  /** The controller's upstream name, which `--controllers` accepts. */
   name: string;
-  /** Upstream's name before version 1.28. */
+  /** The controller's upstream name before version 1.28. */
   alias: string;
   start(context: CloudContext): Reconciler;
 }

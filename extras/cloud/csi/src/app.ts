@@ -18,8 +18,8 @@ export interface DiskDriverConfig {
 }
 
 /**
- * Short, because a Unix socket path is limited to 107 characters and the kubelet's directory may be
- * deeply nested.
+ * The name of the driver's socket. It is short, because a Unix socket path is limited to 107
+ * characters and the kubelet's directory may be deeply nested.
  */
 const SOCKET = "disk.sock";
 

@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { run } from "@flotilla/process/command.ts";
 import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 
-/** Both calls may be repeated. */
+/** Mounts and unmounts volumes. Both calls are idempotent. */
 export interface Mounter {
   /** Makes a volume's directory writable at `target`, which must exist. */
   mount(directory: string, target: string): Promise<void>;

@@ -16,8 +16,8 @@ interface NodeConfig {
 }
 
 /**
- * The CSI node service. A volume's device is a symlink to its data directory, and publishing
- * mounts that directory.
+ * Returns the CSI node service. A volume's device is a symlink to its data directory, and
+ * publishing mounts that directory.
  */
 export function nodeHandlers(
   { nodeName, nodeRoot }: NodeConfig,

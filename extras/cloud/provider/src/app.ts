@@ -116,7 +116,7 @@ interface Backends {
   faults: Faults;
 }
 
-/** The handlers for each API path. */
+/** Returns the handlers for each API path. */
 function resourcesOf({
   zones,
   instances,

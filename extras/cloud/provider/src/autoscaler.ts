@@ -27,7 +27,7 @@ const CODES = {
 /** The error class for which upstream's autoscaler tries another group. */
 const OTHER_ERROR = 99;
 
-/** The `externalgrpc` service through which cluster-autoscaler resizes the node groups. */
+/** Returns the `externalgrpc` service through which cluster-autoscaler resizes the node groups. */
 export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): ServiceBinding {
   const toProto = ({ id, min, max, target, type }: NodeGroup) => ({
     id,
@@ -129,7 +129,10 @@ function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>
   ) as H;
 }
 
-/** A node that has just started may have no providerID yet. */
+/**
+ * Reports whether a node runs on an instance. Names are compared if the node has just started and
+ * has no providerID yet.
+ */
 const isNodeOf = (node: ExternalGrpcNode | undefined, instance: Instance): boolean =>
   node !== undefined &&
   (node.providerID ? node.providerID === formatProviderId(instance) : node.name === instance.name);

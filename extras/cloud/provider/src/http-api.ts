@@ -72,7 +72,9 @@ export function serveApi(
   return listenOn(server, address, port);
 }
 
-/** The token is required because pods can reach the API, too. */
+/**
+ * Reports whether a request has the token, which is required because pods can reach the API, too.
+ */
 function isAllowed({ headers }: IncomingMessage, token: string): boolean {
   const digest = (text: string) => createHash("sha256").update(text).digest();
   return timingSafeEqual(digest(headers.authorization ?? ""), digest(`Bearer ${token}`));

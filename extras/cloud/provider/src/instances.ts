@@ -12,7 +12,7 @@ export interface InstanceDeps {
   log: Logger;
 }
 
-/** A valid node name has at most 12 characters. */
+/** Matches a valid node name, which has at most 12 characters. */
 const NAME = /^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$/;
 
 /** The virtual machines of the cloud. */

@@ -72,7 +72,10 @@ export class LoadBalancers {
     await this.publish();
   }
 
-  /** Must be called when instances may have been added or removed. */
+  /**
+   * Publishes the relay rules of all load balancers. Call it when instances may have been added or
+   * removed.
+   */
   async publish(): Promise<void> {
     const instances = await this.deps.instances.list();
     this.deps.publish(

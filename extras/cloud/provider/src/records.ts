@@ -15,7 +15,7 @@ export interface InstanceRecord {
  * sent.
  */
 export interface Records {
-  /** By instance name. */
+  /** The record of each instance, by instance name. */
   instances: Record<string, InstanceRecord>;
   /** The target size of each node group. */
   targets: Record<string, number>;

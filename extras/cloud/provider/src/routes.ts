@@ -48,7 +48,7 @@ export class Routes {
     await this.apply();
   }
 
-  /** Must be called when instances may have been deleted. */
+  /** Applies the routes whose instances exist. Call it when instances may have been deleted. */
   async apply(): Promise<void> {
     const addresses = new Map(
       (await this.deps.instances.list()).map(({ id, addresses }) => [id, addresses]),

@@ -7,8 +7,8 @@ import {
 } from "@flotilla/federation-api";
 
 /**
- * Namespaced objects have a ResourceBinding in their namespace. Cluster-scoped objects have a
- * ClusterResourceBinding.
+ * Returns the resource type of an object's binding. Namespaced objects have a ResourceBinding in
+ * their namespace. Cluster-scoped objects have a ClusterResourceBinding.
  */
 export const bindingType = (namespace: string | undefined): ResourceType<ResourceBinding> =>
   namespace ? ResourceBindings : ClusterResourceBindings;
@@ -17,7 +17,7 @@ export const bindingType = (namespace: string | undefined): ResourceType<Resourc
 export interface Bindings {
   informers: readonly Informer<ResourceBinding>[];
   get(name: string, namespace: string | undefined): Stored<ResourceBinding> | undefined;
-  /** @param key "namespace/name", or only the name */
+  /** Returns the binding with a key, which is "namespace/name" or only the name. */
   byKey(key: string): ResourceBinding | undefined;
 }
 

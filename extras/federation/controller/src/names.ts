@@ -32,25 +32,28 @@ export const bindingName = ({ kind, name }: ObjectReference): string =>
 export const workName = ({ kind, name, namespace = "" }: ObjectReference): string =>
   `${sanitize(name)}-${templateHash([namespace, kind, name])}`;
 
-/** On an object in a member: it belongs to the federation. */
+/** The label that marks an object in a member as belonging to the federation. */
 export const MANAGED = { label: "karmada.io/managed", value: "true" };
-/** On an object in a member: the Work that it comes from. */
+/** The annotations of an object in a member that name the Work that it comes from. */
 export const WORK_NAMESPACE = "work.karmada.io/namespace";
 export const WORK_NAME = "work.karmada.io/name";
-/** On an object in a member: the federation has created it, rather than adopted it. */
+/** Marks an object in a member that the federation has created rather than adopted. */
 export const CREATED = "federation.flotilla.dev/created";
-/** On an object in a member: the generation of its resource template. */
+/** The key under which an object in a member records the generation of its resource template. */
 export const TEMPLATE_GENERATION = "resourcetemplate.karmada.io/generation";
-/** On a ResourceBinding: the policy that claimed the object. */
+/** The keys under which a ResourceBinding records the policy that claimed the object. */
 export const POLICY_NAME = "propagationpolicy.karmada.io/name";
 export const POLICY_NAMESPACE = "propagationpolicy.karmada.io/namespace";
 export const CLUSTER_POLICY_NAME = "clusterpropagationpolicy.karmada.io/name";
-/** On a ResourceBinding: the placement by which its clusters were chosen, as JSON. */
+/**
+ * The annotation in which a ResourceBinding records, as JSON, the placement by which its clusters
+ * were chosen.
+ */
 export const APPLIED_PLACEMENT = "policy.karmada.io/applied-placement";
-/** On a Work: the ResourceBinding that it comes from. */
+/** The annotations of a Work that name the ResourceBinding that it comes from. */
 export const BINDING_NAMESPACE = "resourcebinding.karmada.io/namespace";
 export const BINDING_NAME = "resourcebinding.karmada.io/name";
-/** On a Work: removed once the object is deleted from the member. */
+/** The finalizer of a Work, which is removed once the object is deleted from the member. */
 export const WORK_FINALIZER = "karmada.io/execution-controller";
-/** On a Cluster: it is removed once the federation has left the cluster. */
+/** The finalizer of a Cluster, which is removed once the federation has left the cluster. */
 export const CLUSTER_FINALIZER = "karmada.io/cluster-controller";

@@ -25,7 +25,10 @@ export class DrillServer {
   private readonly mutex = new Mutex();
   private working: Drills["working"];
   private lastSent = "";
-  /** Cached, because it takes reading all journals. It can only change together with its key. */
+  /**
+   * The topic rows, which are cached because computing them reads all journals. They only change
+   * together with the key.
+   */
   private topics: { key: string; rows: TopicRow[] } | undefined;
 
   constructor(env: DrillEnvironment, notify: (update: DrillUpdate) => void) {

@@ -22,7 +22,7 @@ export interface LabOptions extends LearnerOptions {
 }
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
-/** These subcommands work without a cluster. */
+/** The subcommands that work without a cluster. */
 const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify"];
 
 /**

@@ -49,14 +49,17 @@ export interface HostConfig {
 export interface LabRunnerConfig extends HostConfig {
   /** The arguments of a subcommand of `flotilla lab`. */
   args: string[];
-  /** `check`: keep watching until the lab is complete. `results`: the output file. */
+  /** Whether `check` keeps watching until the lab is complete. */
   watch: boolean;
   file: string;
-  /** `test`: how long a step may take after its solution. */
+  /** How long `test` lets a step take after its solution. */
   limitMs: number;
 }
 
-/** @throws UsageError if an option is invalid */
+/**
+ * Builds the runner's configuration from the host's environment and the options.
+ * @throws UsageError if an option is invalid
+ */
 export function buildHostConfig(hostEnv: HostEnvironment, options: LearnerOptions): HostConfig {
   const { dist, command } = hostEnv;
   const settings = readSettings(options, hostEnv);

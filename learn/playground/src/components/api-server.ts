@@ -25,7 +25,7 @@ export interface Retention {
   readonly eventTtlSeconds: number;
 }
 
-/** Upstream's defaults. */
+/** Upstream's default retention of old revisions and events. */
 const RETENTION = { compactionMs: 300_000, eventTtlSeconds: 3600 };
 
 export interface ApiServerOptions {
@@ -60,7 +60,7 @@ export interface RunningServer {
   readonly handle: (call: Call) => Promise<Reply>;
 }
 
-/** The API server without TLS: it serves gRPC, and its callers have tokens. */
+/** Returns the API server without TLS: it serves gRPC, and its callers have tokens. */
 export function apiServer(options: ApiServerOptions): Program {
   const config = configOf(options);
   const { kubelets, pods, address } = options;
@@ -103,7 +103,10 @@ export function apiServer(options: ApiServerOptions): Program {
   };
 }
 
-/** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
+/**
+ * Returns the API server's configuration: upstream's defaults, with RBAC and the Node authorizer as
+ * kubeadm sets them.
+ */
 function configOf({
   address,
   etcdServers,

@@ -5,8 +5,8 @@ import { buildElectionConfig, newCandidate } from "./election.ts";
 import { type Failover, flagValue } from "./failover.ts";
 
 /**
- * The controller manager with upstream's defaults and separate accounts for its controllers, as
- * kubeadm configures it.
+ * Returns the controller manager with upstream's defaults and separate accounts for its
+ * controllers, as kubeadm configures it.
  */
 export function controllerManager(
   servers: readonly string[],

@@ -5,13 +5,16 @@ import { type Failover, flagValue } from "./failover.ts";
 /** Generates the identity of a leader election candidate. */
 export type IdentityGenerator = (random: Random) => string;
 
-/** Each new process gets a new identity, as upstream. */
+/**
+ * Returns a generator of leader election identities. Each new process gets a new identity, as
+ * upstream.
+ */
 export const newCandidate =
   (nodeName: string): IdentityGenerator =>
   (random) =>
     `${nodeName}_${uuid(random)}`;
 
-/** Leader election timings, which are the same for all components. */
+/** Returns leader election timings, which are the same for all components. */
 export const buildElectionConfig = (
   name: string,
   identity: string,

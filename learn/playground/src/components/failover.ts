@@ -19,7 +19,10 @@ const UNAVAILABLE = [
   "eager-load-balancers",
 ];
 
-/** The playground has no load balancer that would lead clients away from a stuck API server. */
+/**
+ * The failover flags that are always set, because the playground has no load balancer that would
+ * lead clients away from a stuck API server.
+ */
 const ALWAYS_ON = {
   "kube-apiserver": { "etcd-failover": "true" },
   kubelet: { "api-failover": "true" },

@@ -105,7 +105,10 @@ export class SimulatedKubeletClient extends KubeletClient {
     wire.toServer(() => kubelet.command(path, remote));
   }
 
-  /** @throws ApiError if no kubelet runs there */
+  /**
+   * Returns the server of a node's kubelet.
+   * @throws ApiError if no kubelet runs there
+   */
   private find(node: string, verb: string, path: string): KubeletServer {
     const { host, port } = this.addressOf(node);
     const found = this.findKubelet(host);

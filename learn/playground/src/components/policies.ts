@@ -10,7 +10,10 @@ import {
 import { NAME_SERVER } from "../network/names.ts";
 import type { SimProcess } from "../virtual/process.ts";
 
-/** The simulated DNS server has no pod, but policies treat it like the one of a real cluster. */
+/**
+ * A stand-in pod for the simulated DNS server, so that policies treat it like that of a real
+ * cluster.
+ */
 const DNS_POD = {
   namespace: "kube-system",
   labels: { "k8s-app": "kube-dns" },

@@ -5,7 +5,7 @@ import { connect } from "./access.ts";
 import { buildElectionConfig, newCandidate } from "./election.ts";
 import type { Failover } from "./failover.ts";
 
-/** The scheduler with upstream's default profile. */
+/** Returns the scheduler with upstream's default profile. */
 export function scheduler(
   servers: readonly string[],
   nodeName: string,

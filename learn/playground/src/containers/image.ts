@@ -21,9 +21,15 @@ export interface ContainerApi {
    * @throws NetworkError if it has no addresses
    */
   resolve(name: string): Readonly<NonEmpty<string>>;
-  /** @throws NetworkError */
+  /**
+   * Sends an HTTP request from the pod.
+   * @throws NetworkError
+   */
   http(host: string, port: number, request: Partial<HttpRequest>): Promise<HttpResponse>;
-  /** @throws NetworkError if nothing listens on the port */
+  /**
+   * Checks that a port accepts connections from the pod.
+   * @throws NetworkError if nothing listens on the port
+   */
   connect(host: string, port: number): Promise<void>;
   /** Sends an ICMP echo request to an IP address, and calls `onReply` if it is answered. */
   ping(address: string, onReply: () => void): void;
@@ -50,14 +56,14 @@ export interface ContainerProgram {
 
 /** A simulated image: its files and executables. */
 export interface Image {
-  /** As in `docker pull`, such as "nginx" or "registry.k8s.io/pause". */
+  /** The image's names as in `docker pull`, such as "nginx" or "registry.k8s.io/pause". */
   readonly names: readonly string[];
   /** The tags that exist. Others can't be pulled. */
   readonly tags: RegExp;
   readonly sizeMb: number;
-  /** Like ENTRYPOINT of a Dockerfile: the pod's `command` replaces it. */
+  /** The default command, like ENTRYPOINT in a Dockerfile. The pod's `command` replaces it. */
   readonly command?: readonly string[];
-  /** Like CMD of a Dockerfile: the pod's `args` replace it. */
+  /** The default arguments, like CMD in a Dockerfile. The pod's `args` replace them. */
   readonly args?: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
   /** File contents by path. */

@@ -2,7 +2,7 @@ import { afterLast, type Clock } from "@flotilla/base";
 import type { LogFile, LogSource } from "@flotilla/kubelet/core";
 import type { Output } from "@flotilla/shell";
 
-/** The log is rotated at this size. In a real cluster, the limit is 10 MiB. */
+/** The size at which a log is rotated. In a real cluster, it is 10 MiB. */
 const MAX_BYTES = 512 * 1024;
 
 /** An append-only file. */

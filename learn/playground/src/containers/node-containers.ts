@@ -25,7 +25,7 @@ export interface NodeDeps {
 const NDOTS = 5;
 const KILLED = 137;
 
-/** In CRI, a limit of 0 means none. */
+/** Converts a CRI limit, where 0 means unlimited, to a number of bytes. */
 const limitOf = (limitBytes: number): number => limitBytes || Number.POSITIVE_INFINITY;
 
 function resolvConf({ dnsConfig }: PodSandboxConfig): string {
@@ -60,7 +60,7 @@ export class NodeContainers implements ContainerBackend {
     return this.all.get(id)?.container;
   }
 
-  /** The stdin of a container's main process. */
+  /** Returns the stdin of a container's main process. */
   typed(id: string): Queue<string> | undefined {
     return this.all.get(id)?.typed;
   }
@@ -148,7 +148,8 @@ export class NodeContainers implements ContainerBackend {
   }
 
   /**
-   * Outer mount points come first, so that they don't cover inner ones.
+   * Returns a container's mounts by path. Outer mount points come first, so that they don't cover
+   * inner ones.
    * @throws RpcError if a source is missing
    */
   private mountsOf({ mounts }: ContainerConfig): Map<string, Mount> {

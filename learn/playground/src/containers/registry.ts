@@ -43,7 +43,10 @@ export class ImageStore {
     this.pulledImages.delete(withDefaultTag(id));
   }
 
-  /** @throws RpcError with containerd's message */
+  /**
+   * Simulates pulling an image.
+   * @throws RpcError with containerd's message
+   */
   async pullImage({ image }: PullImageRequest): Promise<string> {
     const name = image!.image;
     await sleep(this.clock, LATENCY_MS);

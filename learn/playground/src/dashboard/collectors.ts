@@ -22,8 +22,8 @@ import { getComponentStatus, listComponents } from "../nodes/targets.ts";
 import type { Playground } from "./playground.ts";
 
 /**
- * The dashboard's collectors. Node state is read directly from the simulation, and everything else
- * is collected as in a real cluster.
+ * Returns the dashboard's collectors. Node state is read directly from the simulation, and
+ * everything else is collected as in a real cluster.
  */
 export const collectors = (sources: Sources, playground: Playground): Collector<Playground>[] => [
   clusterState(sources),

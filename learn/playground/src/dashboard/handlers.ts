@@ -21,7 +21,7 @@ import { savePlayground } from "./save.ts";
 import { whyHandler } from "./why.ts";
 
 /**
- * The handlers of the dashboard's requests. Most are shared with flotillad.
+ * Returns the handlers of the dashboard's requests. Most are shared with flotillad.
  * @param speed returns the simulation speed
  */
 export function routeHandlers(
@@ -81,7 +81,10 @@ export function routeHandlers(
   };
 }
 
-/** @throws NotFoundError */
+/**
+ * Returns the log lines of the component or container that a query names.
+ * @throws NotFoundError
+ */
 function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
   const [type, node, component] = key.split("/");

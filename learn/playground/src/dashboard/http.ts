@@ -11,7 +11,10 @@ import { FakeRequest, FakeResponse } from "../virtual/http.ts";
 
 const LIMITS = { requestTimeoutMs: 60_000, goawayChance: 0 };
 
-/** @param server returns the API server for the next request, or undefined if none is running */
+/**
+ * Returns an HTTP transport to the simulated API servers.
+ * @param server returns the API server for the next request, or undefined if none is running
+ */
 export function httpTransport(
   server: () => RunningServer | undefined,
 ): HttpTransport & Required<Connection> {

@@ -14,7 +14,7 @@ export interface DashboardSocket {
 }
 
 export interface Routes {
-  /** By method and first path segment, as in flotillad: "GET history". */
+  /** The request handlers, by method and first path segment as in flotillad: "GET history". */
   readonly handlers: Record<string, RouteHandler>;
   readonly sockets: Record<string, (socket: DashboardSocket, query: URLSearchParams) => void>;
 }

@@ -10,7 +10,7 @@ import { Playground } from "./playground.ts";
 import type { SavedCluster } from "./saved.ts";
 import { recordStates } from "./states.ts";
 
-/** Up to this speed, every poll of the cluster can make a visible difference. */
+/** The highest speed at which every poll of the cluster can make a visible difference. */
 const MAX_FULL_POLLING_SPEED = 2;
 
 export interface OpenOptions {

@@ -26,7 +26,7 @@ import { restoreFaults, type SavedCluster, type SavedLab, showSaved } from "./sa
 import { SERVICES_PORT, startServiceProxy } from "./service-proxy.ts";
 
 const USER = "admin";
-/** Most of the recording is compressed to a tenth of its size. */
+/** Maximum size of the recording, most of which is compressed to a tenth of its size. */
 const MAX_RECORDING_BYTES = 8 * 1024 * 1024;
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
 
@@ -60,13 +60,13 @@ export class Playground implements AnyCluster {
   /** The files of the simulated host. */
   readonly home: FileTree;
   readonly simulator: LoggingSimulator;
-  /** The recording. */
+  /** The files of the recording. */
   readonly files: MemoryFiles;
   /** Returns the lab in progress. Until the labs are opened, this is the saved cluster's lab. */
   lab: () => SavedLab | undefined;
   /** The drill in progress. */
   drill: ActiveDrill | undefined;
-  /** Undefined where there are no drills, as in a saved file. */
+  /** The tab's drills, or undefined where there are none, as in a saved file. */
   drills: TerminalDrills | undefined;
   /** The dashboard's language, which is the default for commands in its terminals. */
   language: Language = "en";

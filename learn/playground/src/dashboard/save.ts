@@ -3,7 +3,10 @@ import { saveNodes } from "../nodes/save.ts";
 import type { Playground } from "./playground.ts";
 import type { SavedCluster } from "./saved.ts";
 
-/** @param speed the simulation speed */
+/**
+ * Returns a snapshot from which the playground can be resumed.
+ * @param speed the simulation speed
+ */
 export async function savePlayground(playground: Playground, speed: number): Promise<SavedCluster> {
   const { clock, cluster, faults, observation, files, home } = playground;
   const active = await faults.leases.list();

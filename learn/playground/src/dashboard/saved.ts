@@ -11,7 +11,7 @@ import type { SavedFiles } from "./memory-files.ts";
 /** A lab in progress. */
 export interface SavedLab {
   readonly current: ActiveLab;
-  /** The entries of its journal. */
+  /** The entries of the lab's journal. */
   readonly entries: readonly LabEntry[];
 }
 

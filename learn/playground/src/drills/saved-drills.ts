@@ -2,7 +2,10 @@ import type { ActiveDrill } from "@flotilla/exercise-runner/drills/core";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import type { KeyValueStore } from "../labs/storage.ts";
 
-/** Each tab may have a drill of its own. Each takes a few megabytes, so older ones are dropped. */
+/**
+ * Maximum number of saved drills. Each tab may have a drill of its own. Each takes a few megabytes,
+ * so older ones are dropped.
+ */
 const MAX_DRILLS = 4;
 /** The key of the saved drills' links, most recent first. */
 const INDEX = "index";
@@ -13,7 +16,7 @@ export interface SavedDrill {
 }
 
 interface Stored extends SavedDrill {
-  /** When it was saved, in real Unix milliseconds. */
+  /** When the drill was saved, in real Unix milliseconds. */
   readonly savedMs: number;
 }
 
@@ -32,8 +35,8 @@ export class SavedDrills {
   }
 
   /**
-   * The cluster's clock has advanced by the time since it was saved, so closing the tab doesn't
-   * stop an exam's clock.
+   * Reads the drill that was saved for a link. The cluster's clock has advanced by the time since
+   * it was saved, so closing the tab doesn't stop an exam's clock.
    */
   async read(link: string): Promise<SavedDrill | undefined> {
     const text = await this.storage.read(link);

@@ -39,7 +39,7 @@ export class TabDrills implements TerminalDrills {
   private readonly deps: TabDrillDeps;
   private loading: Promise<DrillHost> | undefined;
   private host: DrillHost | undefined;
-  /** What was last saved or resumed. */
+  /** The drill that was last saved or resumed. */
   private stored: { drill: ActiveDrill; userActions: number } | undefined;
 
   constructor(playground: Playground, deps: TabDrillDeps, isLinked: boolean) {
@@ -61,7 +61,10 @@ export class TabDrills implements TerminalDrills {
     return (await this.load()).run(command, language, student, terminal);
   }
 
-  /** @throws Error if the files can't be fetched. The next call tries again */
+  /**
+   * Loads the code and the files of drills on first use.
+   * @throws Error if the files can't be fetched. The next call tries again
+   */
   private load(): Promise<DrillHost> {
     this.loading ??= Promise.all([
       import("./drill-host.ts"),

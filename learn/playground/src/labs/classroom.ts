@@ -17,7 +17,10 @@ export class Classroom {
   current: ActiveLab | undefined;
   /** The environment that watches the lab. */
   watcher: object | undefined;
-  /** Each environment stands for a process on a real host, and has an ID of its own. */
+  /**
+   * The most recently assigned process ID. Each environment stands for a process on a real host,
+   * and has an ID of its own.
+   */
   lastPid = 0;
   /** Operations on labs and drills run one at a time. */
   readonly mutex = new Mutex();

@@ -70,7 +70,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
     return labScripts(this.classroom.playground, namespace, values);
   }
 
-  /** The simulated registry already has the labs' images. */
+  /** Does nothing, because the simulated registry already has the labs' images. */
   async makeImages(): Promise<void> {}
 
   async namespaces(): Promise<Record<string, string>> {
@@ -105,8 +105,8 @@ export class BrowserLabEnvironment implements LabEnvironment {
   }
 
   /**
-   * A setup holds the lock. A process that was preparing a lab when the cluster was saved has
-   * exited with its tab.
+   * Reports whether a process is still setting up a lab. A setup holds the lock. A process that was
+   * preparing a lab when the cluster was saved has exited with its tab.
    */
   isAlive(id: ProcessId | undefined): boolean {
     return id?.startTicks === this.self.startTicks && this.classroom.mutex.pending > 0;
@@ -125,7 +125,10 @@ export class BrowserLabEnvironment implements LabEnvironment {
     if (this.classroom.watcher === this) this.classroom.watcher = undefined;
   }
 
-  /** In a busy browser, simulated time slows down, so load never distorts timings. */
+  /**
+   * Returns a load monitor that never reports a busy host. In a busy browser, simulated time slows
+   * down, so load never distorts timings.
+   */
   watchLoad(): { isBusy(): boolean; stop(): void } {
     return { isBusy: () => false, stop() {} };
   }

@@ -39,7 +39,10 @@ export class BrowserArchive implements Archive {
     this.key = key;
   }
 
-  /** @param newKey is used if the learner has none yet */
+  /**
+   * Opens the archive in the browser's storage.
+   * @param newKey is used if the learner has none yet
+   */
   static async open(storage: KeyValueStore, newKey: string): Promise<BrowserArchive> {
     const key = await storage.putIfAbsent(KEY, newKey);
     return new BrowserArchive(await storage.readAll(), storage, key);

@@ -26,7 +26,7 @@ export interface HttpResponse {
 /** A server on a port. It implements at least one protocol. */
 export interface Server {
   http?(request: HttpRequest, client: string): HttpResponse | Promise<HttpResponse>;
-  /** A protocol whose requests are argument lists, such as that of Redis. */
+  /** Handles a request of a protocol whose requests are argument lists, such as that of Redis. */
   command?(words: readonly string[], client: string): string | Promise<string>;
   /** The URL on the components' network at which this server accepts gRPC calls. */
   readonly grpc?: string;
@@ -54,7 +54,7 @@ export interface ServiceRoutes {
   allows(client: PodEndpoint, endpoint: string): boolean;
 }
 
-/** The URL that identifies a node's pod traffic in network partitions. */
+/** Returns the URL that identifies a node's pod traffic in network partitions. */
 export const podsUrl = (node: string): string => `http://pods-${node}`;
 
 /**

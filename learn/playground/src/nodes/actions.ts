@@ -118,8 +118,8 @@ async function actOnPod(
 }
 
 /**
- * The error for operations that the playground doesn't support. It names the command that starts a
- * real cluster.
+ * Returns the error for operations that the playground doesn't support. It names the command that
+ * starts a real cluster.
  */
 export const needsRealCluster = (what: string): UsageError =>
   new UsageError(

@@ -29,11 +29,14 @@ export interface ClusterSize {
 }
 
 /**
- * Lower than a real member's limits, because the files are in memory too. Snapshots and WAL
- * rotation are still rare.
+ * The limits of an etcd member. They are lower than a real member's, because the files are in
+ * memory too. Snapshots and WAL rotation are still rare.
  */
 const LIMITS = { snapshotCount: 2000, maxLogEntries: 1000, maxSegmentBytes: 1 << 20 };
-/** Three control plane nodes share one tab's memory, so they retain less history than real ones. */
+/**
+ * The API servers' history retention. Three control plane nodes share one tab's memory, so they
+ * retain less history than real ones.
+ */
 const RETENTION = { maxHistory: 200, compactionMs: 60_000, eventTtlSeconds: 900 };
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const WORKER = "node-role.kubernetes.io/worker";
@@ -42,7 +45,7 @@ const WORKER = "node-role.kubernetes.io/worker";
 export class SimulatedNode {
   readonly facts: NodeSpec;
   readonly components: NodeComponent[] = [];
-  /** The network addresses of its processes. */
+  /** The network addresses of the node's processes. */
   readonly urls: string[] = [];
   readonly runtime: SimulatedRuntime;
   /** The files of the kubelet, of pods' volumes and of hostPaths. */
@@ -241,8 +244,9 @@ export class BrowserCluster {
   }
 
   /**
-   * The first process after a restore reuses the saved identity, so it still holds the lease and no
-   * candidate has to wait for that to expire.
+   * Returns the generator of a component's leader election identities. The first process after a
+   * restore reuses the saved identity, so it still holds the lease and no candidate has to wait for
+   * that to expire.
    */
   private candidate(component: string, node: string): IdentityGenerator {
     const key = `${component}-${node}`;
@@ -387,7 +391,7 @@ const named = (prefix: string, role: NodeSpec["role"], count: number, octet: num
     address: `172.30.0.${octet + at}`,
   }));
 
-/** Different components prefer different servers. */
+/** Rotates a list, so that different components prefer different servers. */
 const rotated = <T>(list: readonly T[], by: number): T[] => [
   ...list.slice(by % list.length),
   ...list.slice(0, by % list.length),

@@ -134,7 +134,8 @@ function partition(cluster: BrowserCluster, { flows }: NetworkFault): InjectedFa
 }
 
 /**
- * A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor.
+ * Returns a fault that slows down an etcd member's disk. A healthy disk takes about a millisecond
+ * per fsync, so the delay serves as the slowdown factor.
  */
 function slowDisk(cluster: BrowserCluster, node: string, delayMs: number): InjectedFault {
   const disk = cluster.members.get(node)?.disk;

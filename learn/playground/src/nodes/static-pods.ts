@@ -25,13 +25,13 @@ export interface StaticPodDeps {
 const TAG = "simulated";
 const POLL_INTERVAL_MS = 500;
 /**
- * The manifests appear this long after the cluster's creation, so that their pods don't compete
- * with its start.
+ * How long after the cluster's creation the manifests appear, so that their pods don't compete with
+ * its start.
  */
 const MANIFESTS_AT_MS = 1500;
 /**
- * A component's supervisor has no backoff, so for this long after its exit, the kubelet has none
- * either.
+ * How long after a component's exit the kubelet applies no backoff, since the component's
+ * supervisor has none either.
  */
 const NO_BACKOFF_MS = 5000;
 const KILLED = 137;
@@ -118,7 +118,7 @@ function standIn(
   onExit: () => void,
 ): ContainerProgram {
   const logName = getLogName(component);
-  /** Earlier lines are in the logs of earlier containers. */
+  /** The time up to which the component's lines are in the logs of earlier containers. */
   let loggedUntilMs = 0;
   const isRunning = () => component.state !== "exited";
 

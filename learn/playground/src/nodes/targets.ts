@@ -4,8 +4,8 @@ import type { BrowserCluster } from "./cluster.ts";
 import type { NodeComponent } from "./component.ts";
 
 /**
- * A component's status as `flotilla status` shows it. The fake PID is derived from its index and
- * start count.
+ * Returns a component's status as `flotilla status` shows it. The fake PID is derived from its
+ * index and start count.
  */
 export const getComponentStatus = (
   { node, component, state, starts }: NodeComponent,

@@ -107,7 +107,7 @@ function formatStep({ spec, label }: FaultEntry): string {
   return `${formatFault(spec)}${spec.action === "pause" ? ` for ${FOREVER_SECONDS}s` : ""}`;
 }
 
-/** "cp1", "etcd@cp1" */
+/** Returns the target name for a key, such as "cp1" or "etcd@cp1". */
 function nameOf(key: Key): string {
   const [type, node, component] = key.split("/");
   return type === "process" ? `${component}@${node}` : afterLast(key, "/");

@@ -93,7 +93,8 @@ function withoutDefaults(object: KubeObject, defaults: (object: KubeObject) => v
 }
 
 /**
- * These fields mean nothing if they are empty objects. Others do: an emptyDir is an empty object.
+ * The fields that mean nothing if they are empty objects. Others do: an emptyDir is an empty
+ * object.
  */
 const MAY_BE_EMPTY = new Set(["resources", "securityContext"]);
 

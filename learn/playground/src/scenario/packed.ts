@@ -3,6 +3,7 @@
 type Format = "gzip" | "deflate-raw";
 
 /**
+ * Compresses text and encodes it as base64url.
  * @param format "deflate-raw" has no header and no checksum, which would take a tenth of a short
  *   link
  */
@@ -10,7 +11,10 @@ export async function pack(text: string, format: Format): Promise<string> {
   return Buffer.from(await compress(text, format)).toString("base64url");
 }
 
-/** @throws TypeError if the text is corrupt */
+/**
+ * Decodes and decompresses the result of `pack`.
+ * @throws TypeError if the text is corrupt
+ */
 export async function unpack(text: string, format: Format): Promise<string> {
   return decompress(Buffer.from(text, "base64url"), format);
 }
@@ -20,7 +24,10 @@ export async function compress(text: string, format: Format): Promise<Uint8Array
   return new Uint8Array(await new Response(packed).arrayBuffer());
 }
 
-/** @throws TypeError if the data is corrupt */
+/**
+ * Decompresses data into text.
+ * @throws TypeError if the data is corrupt
+ */
 export async function decompress(data: Uint8Array<ArrayBuffer>, format: Format): Promise<string> {
   return new Response(
     new Blob([data]).stream().pipeThrough(new DecompressionStream(format)),

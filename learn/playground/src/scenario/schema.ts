@@ -4,7 +4,7 @@ import { embedJsonSchema } from "@flotilla/api/custom/file-format.ts";
 import { FAILOVER_MODES } from "@flotilla/cluster-spec/failover.ts";
 import * as z from "zod";
 
-/** The API server validates the rest. */
+/** The minimal schema of a manifest. The API server validates the rest. */
 const manifest = embedJsonSchema<KubeObject>({
   type: "object",
   required: ["apiVersion", "kind", "metadata"],

@@ -26,7 +26,7 @@ const ACTIONS: readonly ActionRequest["action"][] = [
   "stop",
   "start",
 ];
-/** A fault without a duration gets the maximum. */
+/** The maximum duration of a fault, which applies if a step gives none. */
 export const FOREVER_SECONDS = 3600;
 
 const TIME = "(\\d+) ?s";

@@ -35,11 +35,13 @@ export const createHash = (name: Name): Hash => new Hash(HASHES[name].create());
 export const createHmac = (name: Name, key: string | Uint8Array): Hash =>
   new Hash(hmac.create(HASHES[name], typeof key === "string" ? Buffer.from(key) : key));
 
-/** Not constant-time: there is no attacker inside the tab who could measure it. */
+/**
+ * Compares two buffers. It isn't constant-time, since no attacker inside the tab could measure it.
+ */
 export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean =>
   Buffer.compare(one, other) === 0;
 
-/** The browser fills at most this many bytes at once. */
+/** Maximum number of random bytes that the browser generates in one call. */
 const MAX_RANDOM_BYTES = 65_536;
 
 export function randomFillSync<T extends Uint8Array>(bytes: T): T {

@@ -7,15 +7,15 @@ const encoder = new TextEncoder();
 const toUrl = (text: string): string =>
   text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 /**
- * Small buffers share pools of this size, as in Node. Allocating each separately would be several
- * times slower.
+ * The size of the pools that small buffers share, as in Node. Allocating each separately would be
+ * several times slower.
  */
 const POOL_BYTES = 8192;
 /** The alignment of 64-bit numbers. */
 const ALIGNED_BYTES = 8;
 let pool = new ArrayBuffer(0);
 let usedBytes = 0;
-/** More arguments than these may not fit onto the stack. */
+/** Maximum number of characters to pass as arguments of one call. More may not fit on the stack. */
 const MAX_CHARS = 8192;
 
 /**
@@ -103,7 +103,7 @@ class Bytes extends Uint8Array {
     return Library.prototype.toString.call(this, encoding as BufferEncoding, from, to);
   }
 
-  /** Unlike that of Uint8Array, it shares the memory. */
+  /** Returns a slice that shares this buffer's memory, unlike a slice of a Uint8Array. */
   override slice(from?: number, to?: number): this {
     return this.subarray(from, to) as this;
   }

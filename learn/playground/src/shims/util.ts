@@ -1,7 +1,7 @@
 // The subset of node:util that the components use in a browser.
 import { jsonEqual } from "@flotilla/api/json-equal.ts";
 
-/** All callers compare objects of the API, which are JSON. */
+/** Compares two values as JSON, which suffices because all callers compare API objects. */
 export const isDeepStrictEqual = jsonEqual;
 
 export const promisify = () => () =>
@@ -13,7 +13,7 @@ const STYLES = { bold: [1, 22], italic: [3, 23], cyan: [36, 39] };
 export const styleText = (style: keyof typeof STYLES, text: string): string =>
   STYLES[style].map((code) => `\x1b[${code}m`).join(text);
 
-/** Only removes what `styleText` adds. */
+/** Removes the escape sequences that `styleText` adds, and no others. */
 export const stripVTControlCharacters = (text: string): string =>
   Object.values(STYLES)
     .flat()

@@ -6,7 +6,7 @@ const COPY =
   "Open the URL in another browser tab, copy the text, and paste it into a file with: vi FILE";
 const NODE_IP = `kubectl get nodes -o jsonpath='{.items[-1:].status.addresses[?(@.type=="InternalIP")].address}{"\\n"}'`;
 
-/** Each pattern is matched with a command line that has failed. The first match applies. */
+/** Hints for command lines that have failed. The first pattern that matches applies. */
 const HINTS: readonly (readonly [command: RegExp, hint: string])[] = [
   [/^minikube (start|status)\b/, "This cluster is already running. See it with: kubectl get nodes"],
   [/^minikube dashboard\b/, "This page is the dashboard."],

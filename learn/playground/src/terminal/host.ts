@@ -32,7 +32,7 @@ const HOME = "/root";
 const NAME = "in-your-browser";
 
 /**
- * The initial files of the simulated host.
+ * Returns the initial files of the simulated host.
  * @param token the admin's bearer token
  */
 export function hostFiles(token: string): FileTree {
@@ -50,7 +50,7 @@ export function hostFiles(token: string): FileTree {
   return files;
 }
 
-/** The simulated host: a shell with kubectl and an in-memory file system. */
+/** Returns the simulated host: a shell with kubectl and an in-memory file system. */
 export function hostSystem({
   files,
   reportBug,

@@ -9,7 +9,7 @@ const WELCOME = `This terminal has kubectl. Try:
   kubectl get pods -o wide -w
 Type \`help\` for the other commands.
 `;
-/** Shown during a drill, whose learner shouldn't be told to deploy something else. */
+/** The welcome message during a drill, whose learner shouldn't be told to deploy something else. */
 export const DRILL_WELCOME = {
   en: "Read the ticket, and then look around:\n  kubectl get all\n  kubectl get events\nType `help` for the other commands.\n",
   es: "Lee el ticket y echa un vistazo:\n  kubectl get all\n  kubectl get events\nEscribe `help` para ver los demás comandos.\n",

@@ -7,10 +7,12 @@ import { BrowserLabEnvironment } from "../labs/environment.ts";
 import { BrowserArchive, NO_STORAGE } from "../labs/storage.ts";
 import { StartedPlayground } from "./started-playground.ts";
 
-/** In simulated time. */
+/** The timeout of a drill test, in simulated time. */
 const TIMEOUT_MS = 30 * 60_000;
 
-/** Enough for every cause that needs no real node, at a fraction of the CPU time. */
+/**
+ * A cluster that suffices for every cause that needs no real node, at a fraction of the CPU time.
+ */
 const SMALL = { size: { controlPlanes: 1, workers: 2 }, pace: 10 };
 
 /** Reads the repository's drills. */

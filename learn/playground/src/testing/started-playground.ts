@@ -19,7 +19,10 @@ export class StartedPlayground {
     this.playground = playground;
   }
 
-  /** @param pace the factor by which the dashboard polls less often */
+  /**
+   * Starts a playground for a test.
+   * @param pace the factor by which the dashboard polls less often
+   */
   static async start(
     seed: number,
     { size, pace = 1 }: { size?: ClusterSize; pace?: number } = {},

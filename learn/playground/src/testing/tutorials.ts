@@ -332,9 +332,9 @@ export const TUTORIALS: readonly Tutorial[] = [
 ];
 
 export interface RunningCommand {
-  /** What it has printed so far, with "\n" as line ends. */
+  /** The command's output so far, with "\n" as line ends. */
   readonly output: string;
-  /** Undefined while it runs. */
+  /** The command's exit code, or undefined while it runs. */
   readonly code: number | undefined;
   interrupt(): void;
 }
@@ -353,7 +353,10 @@ export interface TutorialUser {
 
 const MAX_ATTEMPTS = 60;
 
-/** @throws Error if a step doesn't show what it should */
+/**
+ * Runs a tutorial's steps as a user would.
+ * @throws Error if a step doesn't show what it should
+ */
 export async function followTutorial(steps: readonly Step[], user: TutorialUser): Promise<void> {
   const background: RunningCommand[] = [];
   try {

@@ -33,7 +33,7 @@ class AcceptedChannels extends EventEmitter implements Channels {
     this.listener = listener;
   }
 
-  /** The client never applies backpressure. */
+  /** Does nothing, because the client never applies backpressure. */
   onDrain(): void {}
 
   onClose(listener: () => void): void {

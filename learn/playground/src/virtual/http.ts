@@ -57,7 +57,7 @@ export class FakeResponse extends EventEmitter {
   statusCode = 200;
   headersSent = false;
   destroyed = false;
-  /** The reader never applies backpressure. */
+  /** The number of buffered bytes, which stays 0 because the reader never applies backpressure. */
   readonly writableLength = 0;
   private readonly headers: Headers = {};
   private readonly respond: (response: HttpResponse) => void;

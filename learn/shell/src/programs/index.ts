@@ -11,8 +11,8 @@ import { TEXT_PROGRAMS } from "./text.ts";
 import { clear, watch } from "./watch.ts";
 
 /**
- * -c runs a script. The others are no-ops: there is no login profile, and a terminal is always
- * interactive.
+ * The options that `sh` handles itself. -c runs a script. The others are no-ops: there is no login
+ * profile, and a terminal is always interactive.
  */
 const OWN_OPTIONS = "cils";
 

@@ -8,7 +8,7 @@ export class UsageError extends Error {
 export interface Options {
   /** The values of the options that were given. Those without a value have "". */
   readonly given: ReadonlyMap<string, string>;
-  /** All values of an option that may be repeated. */
+  /** Returns all values of an option that may be repeated. */
   all(letter: string): readonly string[];
   readonly rest: readonly string[];
 }

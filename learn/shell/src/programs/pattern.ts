@@ -30,6 +30,7 @@ export function parsePattern(text: string, extended: boolean, flags = ""): RegEx
 }
 
 /**
+ * Compiles a regular expression.
  * @param text the expression as the user has written it
  * @throws UsageError if it is invalid
  */

@@ -3,7 +3,7 @@ import { Directory, File, FileError } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { parseOptions, UsageError } from "./options.ts";
 
-/** These flags are no-ops, because files have no owners and fixed permissions. */
+/** The flags that are no-ops, because files have no owners and fixed permissions. */
 const IGNORED_FLAGS = /^--no-same-(owner|permissions)$/;
 
 /**

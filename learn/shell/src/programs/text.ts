@@ -380,7 +380,10 @@ const tee: Program = {
   },
 };
 
-/** The numbers are printed without a pause, during which the playground would freeze. */
+/**
+ * Maximum length of a `seq` sequence. It is printed without a pause, so a longer one would freeze
+ * the playground.
+ */
 const MAX_SEQUENCE = 100_000;
 
 const seq: Program = {

@@ -3,7 +3,7 @@ import { Input } from "../streams.ts";
 import { parseOptions, UsageError } from "./options.ts";
 
 export const CLEAR_SCREEN = "\x1b[2J\x1b[H";
-/** The range that procps allows. */
+/** The range of intervals that procps allows. */
 const INTERVAL_SECONDS = { min: 0.1, max: 31 * 86_400 };
 
 /** Shows the characters that differ from the previous output in reverse video. */

@@ -13,7 +13,7 @@ type Builtin = (
 const codeOf = (session: Session, text: string | undefined): number =>
   text === undefined ? session.status : Number(text) & 255;
 
-/** "TERM", "SIGTERM" and "15" are the same. */
+/** Returns a signal's canonical name: "TERM" for "TERM", "SIGTERM" and "15". */
 function signalOf(text: string): string {
   const name = text.toUpperCase().replace(/^SIG/, "");
   if (name === "0") return "EXIT";

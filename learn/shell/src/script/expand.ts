@@ -174,7 +174,9 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
   return fields;
 }
 
-/** A pattern that no file matches stays as it is. */
+/**
+ * Expands a field's pattern to the matching paths. A pattern that no file matches stays as it is.
+ */
 function expandGlob(
   { text, pattern, hasPattern }: Field,
   { files, dir, options }: Values,

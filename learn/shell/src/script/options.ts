@@ -12,7 +12,7 @@ const LETTERS = {
 export type Option = keyof typeof LETTERS;
 export const OPTIONS = Object.keys(LETTERS) as Option[];
 
-/** The value of $-. */
+/** Returns the value of $-. */
 export const formatOptionLetters = (options: ReadonlySet<Option>): string =>
   [...options].map((option) => LETTERS[option]).join("");
 

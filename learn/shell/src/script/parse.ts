@@ -59,7 +59,10 @@ class Parser {
     }
   }
 
-  /** @throws ScriptError if a here-document is missing */
+  /**
+   * Checks that no here-document is pending at the end of the input.
+   * @throws ScriptError if a here-document is missing
+   */
   finish(): void {
     if (this.pendingHereDocuments.length > 0) {
       throw new ScriptError("syntax error: the here-document isn't complete", true);
@@ -310,7 +313,9 @@ class Parser {
   }
 }
 
-/** "NAME=value" before the name of a command sets a variable. */
+/**
+ * Parses a word of the form "NAME=value", which sets a variable if it precedes a command's name.
+ */
 function assignmentOf([first, ...rest]: Word): [string, Word] | undefined {
   const name =
     first?.kind === "text" && !first.quoted ? ASSIGNMENT.exec(first.text)?.[1] : undefined;

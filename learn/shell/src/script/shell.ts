@@ -141,6 +141,7 @@ export class Shell implements Session, Values {
   }
 
   /**
+   * Runs a script's statements and returns the exit code.
    * @param isTested whether the exit code is used as a condition, so that `set -e` doesn't apply
    */
   async run(script: Script, streams: Streams, isTested = false): Promise<number> {
@@ -425,7 +426,10 @@ export class Shell implements Session, Values {
     }
   }
 
-  /** @param isExec whether the program replaces this shell, as with `exec` */
+  /**
+   * Runs a program or a script file and returns its exit code.
+   * @param isExec whether the program replaces this shell, as with `exec`
+   */
   async runProgram(
     words: readonly string[],
     streams: Streams,
@@ -465,7 +469,7 @@ export class Shell implements Session, Values {
     return code;
   }
 
-  /** A file with a script can be started by its path. */
+  /** Returns a program that runs a script file, if `name` is the path of a file. */
   private scriptFile(name: string): { run(process: Process): Promise<number> } | undefined {
     const file = name.includes("/") ? this.files.find(absolute(name, this.dir)) : undefined;
     if (!file || !("text" in file)) return undefined;

@@ -1,7 +1,7 @@
 /** A part of a word. Quoted parts are exempt from field splitting and globbing. */
 export type Part = { readonly quoted: boolean } & (
   | { readonly kind: "text"; readonly text: string }
-  /** ${name}, or ${name:-other}, where `operator` is ":-" */
+  /** A variable expansion: ${name}, or ${name:-other}, where `operator` is ":-". */
   | {
       readonly kind: "variable";
       readonly name: string;
@@ -16,7 +16,10 @@ export type Word = readonly Part[];
 export interface Redirect {
   /** The file descriptor: 0 is stdin, 1 stdout, 2 stderr. */
   readonly from: number;
-  /** The target of "<<" is the here-document itself, and that of "&" another file descriptor. */
+  /**
+   * The redirection operator. The target of "<<" is the here-document itself, and that of "&"
+   * another file descriptor.
+   */
   readonly kind: "<" | ">" | ">>" | "<<" | "&";
   readonly target: Word;
 }

@@ -12,7 +12,7 @@ export class Traps {
     this.process = process;
   }
 
-  /** @param command undefined removes the trap */
+  /** Sets the trap for a signal, or removes it if `command` is undefined. */
   set(signal: string, command: string | undefined): void {
     if (command === undefined) {
       this.commands.delete(signal);

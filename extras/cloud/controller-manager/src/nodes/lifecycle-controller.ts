@@ -48,7 +48,10 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
   return controller;
 }
 
-/** Ready nodes are only checked if they still have the shutdown taint. */
+/**
+ * Reports whether a node's instance must be checked. Ready nodes are only checked if they still
+ * have the shutdown taint.
+ */
 const needsCheck = (node: Node): boolean =>
   !isUninitialized(node) &&
   (findCondition(node.status?.conditions, "Ready")?.status !== "True" ||

@@ -68,7 +68,7 @@ export function planAddresses(
 
 export type LifecycleAction =
   | { kind: "nothing" }
-  /** Its instance doesn't exist any more. */
+  /** The node's instance doesn't exist any more. */
   | { kind: "delete" }
   | { kind: "taint"; taints: Taint[] };
 

@@ -58,7 +58,10 @@ class DiskAttacher {
     this.deps = deps;
   }
 
-  /** @param instance undefined if the node is not a cloud instance */
+  /**
+   * Attaches a disk to a node's instance.
+   * @param instance undefined if the node is not a cloud instance
+   */
   async attach(
     attachment: Stored<VolumeAttachment>,
     disk: string,

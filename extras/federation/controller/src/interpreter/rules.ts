@@ -51,8 +51,8 @@ export function sumCounters(
 }
 
 /**
- * The generation that all clusters have observed. `kubectl rollout status` uses it to check that
- * the counts belong to the latest spec.
+ * Returns the generation that all clusters have observed. `kubectl rollout status` uses it to check
+ * that the counts belong to the latest spec.
  */
 export const observedGeneration = (
   { metadata, status }: AnyObject,

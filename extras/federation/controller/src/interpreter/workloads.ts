@@ -19,7 +19,7 @@ const DAEMON_COUNTS = [
   ...["updatedNumberScheduled", "numberAvailable", "numberUnavailable"],
 ];
 
-/** What Deployments and StatefulSets have in common. */
+/** The rules that Deployments and StatefulSets have in common. */
 const replicated: Omit<KindRules, "apiVersion" | "kind"> = {
   replicas: ({ spec }) => spec.replicas ?? 1,
   podSpec: ({ spec }) => spec.template?.spec,

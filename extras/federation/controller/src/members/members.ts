@@ -80,8 +80,8 @@ export class Member {
 }
 
 /**
- * Called for each member once it is connected, and again if its address or credentials have
- * changed.
+ * A listener that is called for each member once it is connected, and again if its address or
+ * credentials have changed.
  */
 type JoinListener = (member: Member) => void;
 
@@ -103,7 +103,7 @@ export class Members {
     return [...this.members.values()];
   }
 
-  /** Must be called before the controllers start. */
+  /** Registers a listener for members that join. Call it before the controllers start. */
   onJoin(listener: JoinListener): void {
     this.listeners.push(listener);
   }

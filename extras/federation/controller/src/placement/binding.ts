@@ -86,7 +86,7 @@ function desiredSpec(
 export interface BindingPlan {
   binding: ResourceBinding;
   /**
-   * The status that it should have once this spec is stored, except for
+   * The status that the binding should have once this spec is stored, except for
    * `schedulerObservedGeneration`.
    */
   status: Status;
@@ -96,7 +96,9 @@ export interface BindingPlan {
 
 export interface BindingInput {
   object: KubeObject;
-  /** Undefined if no policy selects the object any more. It then keeps its placement. */
+  /**
+   * The policy that selects the object. If there is none any more, the object keeps its placement.
+   */
   policy: Stored<PropagationPolicy> | undefined;
   binding: ResourceBinding | undefined;
   clusters: readonly Stored<Cluster>[];

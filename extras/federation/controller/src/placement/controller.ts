@@ -163,7 +163,7 @@ function addEventHandlers(
   for (const informer of bindings.informers) informer.subscribe(onBinding);
 }
 
-/** The cluster fields that affect scheduling. */
+/** Returns the cluster fields that affect scheduling. */
 const schedulingFields = ({ metadata, spec, status }: Cluster) => ({
   labels: metadata.labels,
   isTerminating: metadata.deletionTimestamp !== undefined,

@@ -46,7 +46,7 @@ export const targetsAreFeasible = (spec: Spec, clusters: readonly Stored<Cluster
     (cluster) => !has(spec, cluster.metadata.name) || filterReason(cluster, spec) === undefined,
   );
 
-/** "0/3 clusters are available: 1 cluster(s) …, 2 cluster(s) …." */
+/** Returns a message such as "0/3 clusters are available: 1 cluster(s) …, 2 cluster(s) …." */
 function fitError(filterReasons: readonly string[]): string {
   if (filterReasons.length === 0) return "0/0 clusters are available: no clusters exist.";
   const counts = new Map<string, number>();

@@ -73,7 +73,7 @@ export function computePrecision(
   return matchesLabelSelector(selector.labelSelector as LabelSelector, metadata.labels) ? 2 : 0;
 }
 
-/** The highest precision of several selectors. */
+/** Returns the highest precision of several selectors. */
 export const bestPrecision = (
   selectors: readonly ResourceSelector[],
   object: KubeObject,

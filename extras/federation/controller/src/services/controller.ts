@@ -41,7 +41,7 @@ const serviceKeyOf = ({ metadata }: EndpointSlice): string =>
   `${metadata.namespace}/${metadata.labels?.[OF_SERVICE] ?? ""}`;
 const byService = { service: (slice: EndpointSlice) => [serviceKeyOf(slice)] };
 
-/** A member's informers for Multi-Cluster Services. */
+/** Returns a member's informers for Multi-Cluster Services. */
 const cachesOf = ({ informers }: Member) => ({
   exports: informers.informer(ServiceExports),
   imports: informers.informer(ServiceImports),

@@ -63,7 +63,7 @@ const samePort = (a: Port, b: Port): boolean =>
 export interface ServicePlan {
   /** The conditions of the export in each cluster. */
   conditions: Map<string, Condition[]>;
-  /** Undefined if no cluster exports the Service. */
+  /** The Service to import, or undefined if no cluster exports it. */
   imported?: { ports: Port[]; clusters: string[]; slices: EndpointSlice[] };
 }
 
@@ -172,7 +172,7 @@ const importedSlice = (
   ports: ports ?? [],
 });
 
-/** The local Service that backs an import and provides its cluster IP. */
+/** Returns the local Service that backs an import and provides its cluster IP. */
 export const derivedService = (
   name: string,
   namespace: string,

@@ -102,7 +102,9 @@ export class FakeMember implements ApiAccess {
     }
   }
 
-  /** The number of replicas of a Deployment, or undefined if the cluster doesn't have it. */
+  /**
+   * Returns the number of replicas of a Deployment, or undefined if the cluster doesn't have it.
+   */
   replicas(name = "web"): number | undefined {
     return this.client.all(Deployments).find(({ metadata }) => metadata.name === name)?.spec
       ?.replicas;

@@ -15,7 +15,7 @@ import { parseKey } from "../templates.ts";
 import { OverrideError } from "./overrides.ts";
 import { planWorks, type WorkAction } from "./plan.ts";
 
-/** The key of the binding from which a Work comes. Works for namespaces have none. */
+/** Returns the key of the binding from which a Work comes. Works for namespaces have none. */
 export const getBindingKey = ({ metadata }: Work): string | undefined => {
   const { [BINDING_NAME]: name, [BINDING_NAMESPACE]: namespace } = metadata.annotations ?? {};
   return name ? objectKey({ name, ...(namespace ? { namespace } : {}) }) : undefined;

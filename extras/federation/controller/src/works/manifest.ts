@@ -6,7 +6,7 @@ import { isDivided } from "../placement/schedule.ts";
 
 /** The annotation of client-side `kubectl apply`, which is only valid for the resource template. */
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
-/** On an object in a member: whether an existing object may be adopted. */
+/** The key under which an object says whether an existing object in a member may be adopted. */
 export const CONFLICT_RESOLUTION = "work.karmada.io/conflict-resolution";
 
 /** Strips the fields that were set by the federation's API server or only apply there. */

@@ -40,7 +40,7 @@ const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [
   metadata?.namespace,
 ];
 
-/** The JSON pointer to the pod spec of a Pod or a workload. */
+/** Returns the JSON pointer to the pod spec of a Pod or a workload. */
 const podPath = ({ kind }: KubeObject): string =>
   kind === "Pod"
     ? "/spec"

@@ -6,7 +6,10 @@ import { CONFLICT_RESOLUTION } from "./manifest.ts";
 export const isNamespace = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion === Namespaces.version && kind === Namespaces.kind;
 
-/** @param work the Work's key, "namespace/name" */
+/**
+ * Reports whether an object in a member comes from a Work.
+ * @param work the Work's key, "namespace/name"
+ */
 export const belongsTo = ({ metadata: { annotations } }: KubeObject, work: string): boolean =>
   `${annotations?.[WORK_NAMESPACE]}/${annotations?.[WORK_NAME]}` === work;
 

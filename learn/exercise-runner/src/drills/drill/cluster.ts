@@ -104,7 +104,10 @@ function isSystemPod({ metadata: { labels = {} } }: KubeObject): boolean {
   );
 }
 
-/** @throws Error that says what is wrong */
+/**
+ * Checks that the cluster's nodes, components and system pods are healthy.
+ * @throws Error that says what is wrong
+ */
 async function checkHealth(lab: LabEnvironment, clusterUid: string | undefined): Promise<void> {
   const { nodes, components } = await lab.control.status();
   const down = [...nodes, ...components].find(({ state }) => state !== "running");

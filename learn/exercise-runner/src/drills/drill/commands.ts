@@ -13,7 +13,10 @@ export const WORKING: Partial<Record<DrillCommand["action"], Drills["working"]>>
   stop: "ending",
 };
 
-/** @throws DrillError */
+/**
+ * Runs a command in a drill session.
+ * @throws DrillError
+ */
 export async function dispatch(session: DrillSession, command: ViewCommand): Promise<void> {
   switch (command.action) {
     case "start":

@@ -11,7 +11,7 @@ import type {
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import type { LabEnvironment, Scripts } from "../../labs/core.ts";
 
-/** What it takes to generate a drill again. */
+/** The inputs from which a drill can be generated again. */
 export interface Selection {
   draw: Draw;
   causes: string[];
@@ -20,12 +20,15 @@ export interface Selection {
   exam?: Exam;
 }
 
-/** What it takes to return the cluster to its state before a drill. */
+/** The data that is needed to return the cluster to its state before a drill. */
 export interface Before {
   inventory: Inventory;
   /** The namespace of the learner's context, by kubeconfig. */
   namespaces: Record<string, string>;
-  /** Missing if the cluster couldn't be saved. The UID is as `readClusterUid` returns it. */
+  /**
+   * The snapshot from before the drill, unless the cluster couldn't be saved. The UID is as
+   * `readClusterUid` returns it.
+   */
   snapshot?: { name: string; clusterUid: string };
 }
 
@@ -36,7 +39,9 @@ export interface Before {
  */
 export type ActiveDrill = Selection & { nodes: NodeNames; before: Before } & (
     | { phase: "preparing"; by: ProcessId; journal?: string }
-    /** @param healthy the inventory just before the causes were injected */
+    /**
+     * The drill is in progress. `healthy` is the inventory just before the causes were injected.
+     */
     | { phase: "open"; journal: string; healthy: Inventory; lastCheck: CheckResult[] }
     | { phase: "finished"; journal: string; lastCheck: CheckResult[]; actions: Action[] }
   );

@@ -19,13 +19,13 @@ import type { DrillEnvironment } from "./environment.ts";
 import { DrillScripts, type OwnedCheck } from "./scripts.ts";
 
 /**
- * A working cluster passes its safeguards at once. This only allows for a request that fails by
- * chance.
+ * Timeout for a safeguard. A working cluster passes at once, so it only allows for a request that
+ * fails by chance.
  */
 const SAFEGUARD_TIMEOUT_MS = 5_000;
 /**
- * On a busy host, the first attempt at a check may use up its whole timeout. That alone must not
- * cost points.
+ * Minimum number of attempts at a check. On a busy host, the first may use up the whole timeout,
+ * and that alone must not cost points.
  */
 const MIN_ATTEMPTS = 2;
 
@@ -129,7 +129,7 @@ export async function grade(
   return { failed: undefined, findings };
 }
 
-/** The safeguards that every drill has. */
+/** Checks the safeguards that every drill has, by comparing two inventories. */
 function compare(healthy: Inventory, now: Inventory): Finding[] {
   const finding = (text: Localized, offenders: readonly string[]): Finding => ({
     stage: "safeguards",

@@ -3,9 +3,12 @@ import type { DrillEnvironment } from "./environment.ts";
 import { drillFor } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
-/** If a third of the requests fail, this many rarely all succeed. */
+/**
+ * The number of recent requests that determine the application's health. If a third of the requests
+ * fail, this many rarely all succeed.
+ */
 const WINDOW = 10;
-/** This many failures in a row mean that it is down, whatever came before. */
+/** The number of failures in a row after which the application is down, whatever came before. */
 const DOWN_AFTER = 4;
 
 /** Runs the application's `probe` while a drill is open, and sums up its latest results. */

@@ -46,7 +46,10 @@ export function drillFor(
   return createDrill(catalog, draw, causesNamed(catalog, causes), nodes);
 }
 
-/** @throws DrillError */
+/**
+ * Looks up causes by name.
+ * @throws DrillError
+ */
 export const causesNamed = (catalog: DrillEnvironment["catalog"], names: readonly string[]) =>
   names.map((name) => {
     const cause = catalog.causes.find((each) => each.name === name);
@@ -54,7 +57,10 @@ export const causesNamed = (catalog: DrillEnvironment["catalog"], names: readonl
     return cause;
   });
 
-/** @throws DrillError if the cluster is too small for the drill */
+/**
+ * Checks that the cluster has the nodes that the causes need.
+ * @throws DrillError if the cluster is too small for the drill
+ */
 export async function checkSize(env: DrillEnvironment, { causes }: Selection): Promise<void> {
   const needs = computeNeeds(causesNamed(env.catalog, causes));
   const { size } = await describeCluster(env);
@@ -245,7 +251,10 @@ export async function inject(env: DrillEnvironment, drill: Drill): Promise<void>
   }
 }
 
-/** Each cause's symptom must show before the next is injected, so that the whole ticket is true. */
+/**
+ * Injects the causes one by one. Each cause's symptom must show before the next is injected, so
+ * that the whole ticket is true.
+ */
 async function breakInOrder(
   scripts: DrillScripts,
   drill: Drill,

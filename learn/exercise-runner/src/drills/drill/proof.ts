@@ -159,7 +159,10 @@ export async function prove(
   return skipped;
 }
 
-/** @throws DrillError if the cluster is unsuitable */
+/**
+ * Runs one trial and returns its result.
+ * @throws DrillError if the cluster is unsuitable
+ */
 export function runTrial(
   env: DrillEnvironment,
   { title, selection, plan }: Trial,
@@ -270,7 +273,10 @@ class Proof {
     if (problems.length > 0) throw new Error(problems.join("\n"));
   }
 
-  /** The ticket's own symptom must persist. It isn't enough that some other check fails. */
+  /**
+   * Proves that the drill fails without a repair. The ticket's own symptom must persist. It isn't
+   * enough that some other check fails.
+   */
   async doingNothingFails(timeoutMs = this.symptomTimeoutMs): Promise<void> {
     for (const symptom of this.drill.symptoms) {
       const { passed } = await this.scripts.until(
@@ -294,8 +300,8 @@ class Proof {
   }
 
   /**
-   * Each cause must still be in place when its turn comes. Otherwise, the learner would have to
-   * name a cause that they never saw.
+   * Proves that the causes' solutions repair the cluster. Each cause must still be in place when
+   * its turn comes. Otherwise, the learner would have to name a cause that they never saw.
    */
   async solutionsPass(): Promise<void> {
     for (const cause of this.drill.causes.toReversed()) {
@@ -308,8 +314,8 @@ class Proof {
   }
 
   /**
-   * A shortcut must fail at the stage that its author expects. If it failed earlier by accident,
-   * the later stage would be untested.
+   * Proves that a shortcut doesn't pass. A shortcut must fail at the stage that its author expects.
+   * If it failed earlier by accident, the later stage would be untested.
    */
   async shortcutFails(name: string): Promise<void> {
     for (const cause of this.drill.causes) {

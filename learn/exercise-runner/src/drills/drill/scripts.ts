@@ -23,11 +23,11 @@ export interface OwnedCheck {
 export interface Outcome {
   passed: boolean;
   code: number;
-  /** The tail of what it has printed. It is for authors, since it may give a cause away. */
+  /** The tail of the script's output. It is for authors, since it may give a cause away. */
   output: string;
   /**
-   * The archives in which it has saved files before it replaced them. It announces each with the
-   * line "undo: NODE PATH".
+   * The archives in which the script has saved files before replacing them. It announces each with
+   * the line "undo: NODE PATH".
    */
   archives: { node: string; path: string }[];
 }
@@ -73,6 +73,7 @@ export class DrillScripts {
   }
 
   /**
+   * Runs a script that must succeed.
    * @param what names the script in the error
    * @throws ScriptError
    */

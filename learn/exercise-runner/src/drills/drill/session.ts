@@ -74,8 +74,8 @@ interface Reset {
 }
 
 /**
- * Each method that changes something holds the cluster's lock, and throws a DrillError if the
- * learner can't do that now.
+ * Carries out the learner's drill commands. Each method that changes something holds the cluster's
+ * lock, and throws a DrillError if the learner can't do that now.
  */
 export class DrillSession {
   private readonly env: DrillEnvironment;
@@ -226,7 +226,10 @@ export class DrillSession {
     });
   }
 
-  /** @param choices positions in the view's `choices`, starting at 1 */
+  /**
+   * Finishes the drill with the causes that the learner has named.
+   * @param choices positions in the view's `choices`, starting at 1
+   */
   answer(choices: readonly number[]): Promise<void> {
     return this.whileIn("repaired", async (active, drill) => {
       const causes = choices.flatMap((number) => drill.choices[number - 1]?.name ?? []);
@@ -481,7 +484,10 @@ export class DrillSession {
   }
 }
 
-/** Whoever has accepted the risk for their objects isn't asked again for each drill. */
+/**
+ * Reports whether the learner accepted the risk for their objects in the previous drill, so that
+ * they aren't asked again.
+ */
 function hasAcceptedRisk(previous: ActiveDrill | undefined): boolean {
   return previous !== undefined && findUserObjects(previous.before.inventory).length > 0;
 }

@@ -15,7 +15,10 @@ import {
 } from "@flotilla/shell";
 import type { DrillEnvironment } from "./environment.ts";
 
-/** The timeline omits requests with this User-Agent, so it shows only the learner's. */
+/**
+ * The User-Agent of the drill's own requests. The timeline omits them, so it shows only the
+ * learner's.
+ */
 export const USER_AGENT = "flotilla";
 
 export interface ShellDeps {

@@ -38,7 +38,10 @@ export const flotillaProgram = (clock: Clock, control: Channel, config: HostConf
   },
 });
 
-/** The shell's pipes carry text, so a script must encode binary data. */
+/**
+ * Yields a process's input as buffers. The shell's pipes carry text, so a script must encode binary
+ * data.
+ */
 async function* readInput({ input }: Process): AsyncGenerator<Buffer> {
   for (let text = await input.read(); text !== undefined; text = await input.read()) {
     yield Buffer.from(text);

@@ -64,7 +64,10 @@ const RESULTS = {
   drills: [["string"]],
 } as const;
 
-/** @throws Error that names the file */
+/**
+ * Reads a results file.
+ * @throws Error that names the file
+ */
 export function readResults(path: string): Results {
   const content = readUserJson(path) as Partial<Results> | null;
   if (content?.kind !== "LabResults") throw new LabError(`${path} is not a lab results file`);

@@ -5,7 +5,7 @@ import { findLab, labDirs, loadLab } from "../host/lab-dirs.ts";
 import { runSolution } from "../run/play.ts";
 import type { Command } from "./command.ts";
 
-/** For authors: runs the solutions of labs and reports failures. */
+/** Runs the solutions of labs and reports failures. This command is for authors. */
 export const test: Command = async ({ labEnv, screen, signal }) => {
   const { args, labs, language, limitMs } = labEnv.config;
   const dirs = args.length > 0 ? args.map((query) => findLab(labs, query)) : labDirs(labs);

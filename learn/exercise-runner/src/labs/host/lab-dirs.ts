@@ -4,7 +4,10 @@ import type { Language } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir, inOrder, readLabDir } from "../lab/catalog.ts";
 
-/** @throws LabError that names the invalid file and the reason */
+/**
+ * Loads a lab from a directory on the host.
+ * @throws LabError that names the invalid file and the reason
+ */
 export const loadLab = (dir: string, language: Language): FoundLab =>
   readLabDir(dir, language, (path) => readFileSync(path, "utf8"));
 

@@ -11,9 +11,12 @@ import { writeRootfs } from "./rootfs.ts";
 export interface ScriptImage {
   /** The name in a lab's `images`. The image is called `lab/NAME`. */
   readonly name: "web" | "shop";
-  /** The versions differ only in the environment variable VERSION, which holds the tag. */
+  /**
+   * The image's tags. The versions differ only in the environment variable VERSION, which holds the
+   * tag.
+   */
   readonly tags: readonly string[];
-  /** Like CMD of a Dockerfile. */
+  /** The image's default command, like CMD in a Dockerfile. */
   readonly cmd: readonly string[];
   /** File contents by absolute path. Files that start with "#!" are executable. */
   readonly files: Readonly<Record<string, string>>;

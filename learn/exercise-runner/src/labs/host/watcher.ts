@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
-/** This file identifies the process that watches the lab. */
+/** Returns the path of the file that identifies the process that watches the lab. */
 const watcherFile = (dir: string): string => join(dir, "watcher.json");
 
 function watcher(dir: string): ProcessId | undefined {

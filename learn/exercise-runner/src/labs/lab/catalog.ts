@@ -12,6 +12,7 @@ export interface FoundLab {
 }
 
 /**
+ * Reads and validates the lab in a directory.
  * @param readFile returns the text of a file
  * @throws LabError that names the invalid file and the reason
  */

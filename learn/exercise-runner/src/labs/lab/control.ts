@@ -16,7 +16,7 @@ export interface Control {
    * is the Raft term.
    */
   leader(component: "etcd" | "kube-scheduler" | "kube-controller-manager"): Promise<string>;
-  /** Active faults, injected with `flotilla chaos inject` or from the dashboard. */
+  /** Returns active faults, injected with `flotilla chaos inject` or from the dashboard. */
   faults(): Promise<Required<Pick<Observation, "cuts" | "slowDisks">>>;
   /** Removes all faults. */
   heal(): Promise<void>;
@@ -36,7 +36,7 @@ export interface Control {
 const TIMEOUT_MS = 30_000;
 const START_TIMEOUT_MS = 120_000;
 
-/** @param channel to flotillad, or to the playground's control server */
+/** Creates a control client on a channel to flotillad or to the playground's control server. */
 export function createControlClient(channel: Channel): Control {
   const options = { timeoutMs: TIMEOUT_MS };
 

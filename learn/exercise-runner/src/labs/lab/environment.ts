@@ -19,7 +19,7 @@ export interface LabEnvironmentDeps {
 export interface ActiveLab {
   /** The lab's directory. */
   dir: string;
-  /** The path of its journal. */
+  /** The path of the lab's journal. */
   journal: string;
   /** The context's namespace before the lab started, by kubeconfig. */
   namespacesBefore: Record<string, string>;

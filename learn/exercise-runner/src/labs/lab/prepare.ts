@@ -29,7 +29,10 @@ const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab
 
 export const getNamespace = (lab: string): string => `lab-${lab}`;
 
-/** @throws LabError if no lab is in progress */
+/**
+ * Returns the lab in progress.
+ * @throws LabError if no lab is in progress
+ */
 export function getCurrentLab(labEnv: LabEnvironment): ActiveLab {
   const current = labEnv.activeLab();
   if (!current) throw new LabError((messages) => messages.noneRunning);

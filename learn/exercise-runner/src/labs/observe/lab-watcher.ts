@@ -10,8 +10,8 @@ import { ProbeRun } from "./probe.ts";
 import { repeat } from "./repeat.ts";
 
 /**
- * etcd elections take a fraction of a second, so its leader is polled often. The other leaders hold
- * leases that last seconds.
+ * The poll interval for etcd's leader. It is short because etcd elections take a fraction of a
+ * second. The other leaders hold leases that last seconds.
  */
 const ETCD_POLL_MS = 25;
 const LEASES_MS = 100;

@@ -6,7 +6,10 @@ import type { Control } from "../lab/control.ts";
 import { repeat } from "./repeat.ts";
 
 const TIMEOUT_MS = 10_000;
-/** After this time, the next write starts. One that is stuck says nothing about the others. */
+/**
+ * How long a write may be pending before the next one starts. One that is stuck says nothing about
+ * the others.
+ */
 const STUCK_WRITE_MS = 1000;
 /** The object that probes change. */
 const COUNTER = "lab-writes";

@@ -23,7 +23,10 @@ export function writeLine(entry: unknown, after: string, key: Signer): string {
   return JSON.stringify(line);
 }
 
-/** @typeParam E the entries of this kind of journal */
+/**
+ * Parses a journal line and returns its entry.
+ * @typeParam E the entries of this kind of journal
+ */
 export const entryIn = <E = Entry>(line: string): E => (JSON.parse(line) as Line).entry as E;
 
 /** Verifies the hash chain and all signatures. */

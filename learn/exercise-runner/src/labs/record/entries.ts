@@ -51,7 +51,10 @@ export function isWellFormed(lines: readonly string[]): boolean {
   }
 }
 
-/** @throws Error if the journal is damaged */
+/**
+ * Reads the lines of a journal.
+ * @throws Error if the journal is damaged
+ */
 export function readJournalLines(archive: Archive, path: string): string[] {
   const text = archive.read(path).trim();
   const lines = text === "" ? [] : text.split("\n");

@@ -139,7 +139,10 @@ function statistics(
   };
 }
 
-/** Concurrent writers may append slightly out of order. */
+/**
+ * How far a journal's timestamps may go backward, since concurrent writers may append slightly out
+ * of order.
+ */
 const REORDER_TOLERANCE_MS = 2_000;
 export const isInOrder = (entries: readonly { atMs: number }[]): boolean =>
   entries.every(({ atMs }, i) => atMs >= (entries[i - 1]?.atMs ?? atMs) - REORDER_TOLERANCE_MS);

@@ -205,7 +205,10 @@ export class LabServer {
 const runOf = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.read());
 const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab.spec.steps.length;
 
-/** Cached: this is called after every check, and the journal changes much less often. */
+/**
+ * Returns the lab's view. It is cached because it is needed after every check, and the journal
+ * changes much less often.
+ */
 function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
   if (open.cached?.entries !== entries) {

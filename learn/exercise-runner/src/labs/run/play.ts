@@ -17,7 +17,7 @@ import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
 
-/** A step must stay incomplete for this long before its solution runs. */
+/** How long a step must stay incomplete before its solution runs. */
 const IDLE_MS = 400;
 /** Timeout for the first observation, which can be slow on a loaded host. */
 const FIRST_POLL_TIMEOUT_MS = 15_000;

@@ -105,7 +105,7 @@ export class ProgressTracker {
     return this.labWatcher?.unobserved ?? [];
   }
 
-  /** What the current step still requires. */
+  /** Returns what the current step still requires. */
   missing(): Missing[] {
     const { run } = this;
     const step = this.lab.spec.steps[run.step];

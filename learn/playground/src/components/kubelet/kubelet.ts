@@ -26,8 +26,8 @@ export interface KubeletOptions {
   readonly config?: Partial<KubeletConfig>;
   readonly staticPods?: StaticPods | undefined;
   /**
-   * Undefined if the containers are hollow. The kubelet then can't probe them, serves no requests
-   * and records no events.
+   * What the kubelet needs to run programs in containers. Undefined if the containers are hollow.
+   * The kubelet then can't probe them, serves no requests and records no events.
    */
   readonly programs?: {
     readonly containers: NodeContainers;

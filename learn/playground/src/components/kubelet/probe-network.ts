@@ -13,14 +13,14 @@ const unsupported = async (): Promise<never> => {
   throw new Error("the simulated containers run no processes");
 };
 
-/** For hollow containers, which can't be probed. */
+/** The probe client for hollow containers, which can't be probed. */
 export const NO_PROBE_CLIENT: ProbeClient = {
   httpGet: unsupported,
   tcpConnect: unsupported,
   checkHealth: unsupported,
 };
 
-/** The kubelet's client for probes and lifecycle hooks. */
+/** Returns the kubelet's client for probes and lifecycle hooks. */
 export function createProbeClient(
   clock: Clock,
   source: PodEndpoint,

@@ -103,7 +103,7 @@ export function kubeletServer(
 const SYSTEM = { cores: 0.05, memoryBytes: 300 << 20 };
 const NANO = 1e9;
 
-/** The kubelet's /stats/summary. */
+/** Returns the kubelet's /stats/summary. */
 export function buildStatsSummary(runtime: SimulatedRuntime) {
   const usage = (cores: number, memoryBytes: number) => ({
     cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },

@@ -57,7 +57,7 @@ const netexec: Subcommand = (process, api) => {
   return untilStopped(process);
 };
 
-/** Simulated connections have no source ports. */
+/** The source port that is reported for clients, since simulated connections have none. */
 const EPHEMERAL_PORT = 32_768;
 
 const serveHostname: Subcommand = (process, api) => {

@@ -22,7 +22,10 @@ const speedsOf = (samples: readonly Sample[]): number[] =>
       : [];
   });
 
-/** @param problem plain text without markup, or "" */
+/**
+ * Renders the page with the graph of the mining speed.
+ * @param problem plain text without markup, or ""
+ */
 export function speedPage(samples: readonly Sample[], problem: string): string {
   const speeds = speedsOf(samples).slice(-MAX_POINTS);
   const top = 5 * Math.ceil(Math.max(1, ...speeds) / 4);

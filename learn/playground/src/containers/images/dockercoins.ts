@@ -7,7 +7,7 @@ import { type Sample, speedPage } from "./dockercoins-page.ts";
 import { REDIS } from "./redis.ts";
 import { accessTime, untilStopped } from "./servers.ts";
 
-/** Simulated work, so that there is something to observe. */
+/** The duration of simulated work, which gives the user something to observe. */
 const WORK_MS = 100;
 const PAUSE_MS = 50;
 const REPORT_MS = 1000;
@@ -15,8 +15,8 @@ const RETRY_MS = 1000;
 const BYTES = 32;
 const MAX_BYTES = 65_536;
 /**
- * The Play with Kubernetes workshop slows the worker down like this in v0.2, so that the rollout
- * shows in the graph.
+ * The worker's pause in v0.2. The Play with Kubernetes workshop slows it down like this, so that
+ * the rollout shows in the graph.
  */
 const SLOW_PAUSE_MS = 1000;
 const MAX_SAMPLES = 65;

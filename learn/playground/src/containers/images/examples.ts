@@ -92,7 +92,10 @@ export const ECHO_SERVER: Image = {
   isBare: true,
 };
 
-/** Elasticsearch 2 picks a random name for each node, which lets a workshop show load balancing. */
+/**
+ * The names from which an Elasticsearch 2 node picks one at random, which lets a workshop show load
+ * balancing.
+ */
 const NODE_NAMES = [
   "Aurora",
   "Blink",
@@ -108,7 +111,7 @@ const NODE_NAMES = [
   "Longshot",
 ];
 
-/** Only serves the page that describes the node. */
+/** A simulated Elasticsearch, which only serves the page that describes the node. */
 const elasticsearch: ContainerProgram = {
   names: ["elasticsearch"],
   async run(process, api) {

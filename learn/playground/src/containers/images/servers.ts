@@ -20,7 +20,7 @@ export function untilStopped(process: Process, onStop = () => {}): Promise<numbe
 const SHUTDOWN_MS = 50;
 
 /**
- * The parts of a time in UTC, as servers write them into their logs: "21", "Dec", "2026",
+ * Returns the parts of a time in UTC, as servers write them into their logs: "21", "Dec", "2026",
  * "18:00:05" and "042".
  */
 export function timeParts(nowMs: number): Record<"day" | "month" | "year" | "time" | "ms", string> {
@@ -28,7 +28,7 @@ export function timeParts(nowMs: number): Record<"day" | "month" | "year" | "tim
   return { day, month, year, time, ms: String(nowMs % 1000).padStart(3, "0") };
 }
 
-/** A time such as "21/Dec/2026:18:00:05 +0000", as web servers write it. */
+/** Returns a time such as "21/Dec/2026:18:00:05 +0000", as web servers write it. */
 export function accessTime(nowMs: number): string {
   const { day, month, year, time } = timeParts(nowMs);
   return `${day}/${month}/${year}:${time} +0000`;

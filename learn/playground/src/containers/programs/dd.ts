@@ -10,8 +10,8 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * Only supports the usual way to allocate memory: `dd if=/dev/zero of=/dev/null bs=SIZE count=N`,
- * whose buffer has that size.
+ * A `dd` that only supports the usual way to allocate memory: `dd if=/dev/zero of=/dev/null bs=SIZE
+ * count=N`, whose buffer has that size.
  */
 export const dd: ContainerProgram = {
   names: ["dd"],

@@ -261,7 +261,7 @@ export const nslookup: ContainerProgram = {
   },
 };
 
-/** Only supports checking whether a port is open: `nc -z HOST PORT`. */
+/** An `nc` that only checks whether a port is open: `nc -z HOST PORT`. */
 export const nc: ContainerProgram = {
   names: ["nc"],
   async run(process, api: ContainerApi) {

@@ -19,8 +19,8 @@ import { urlOfService } from "./service-url.ts";
 const LEADER_ELECTED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 
 /**
- * The control backend of the simulated cluster. Operations that need real nodes are rejected with a
- * hint.
+ * Returns the control backend of the simulated cluster. Operations that need real nodes are
+ * rejected with a hint.
  */
 export function controlBackend(playground: Playground): ControlBackend {
   const { clock, cluster, faults, observation, simulator } = playground;

@@ -56,6 +56,7 @@ export function serveFrom(playground: Playground): NonNullable<Environment["serv
 }
 
 /**
+ * Listens on a port of the simulated host.
  * @param requested 0 means any port
  * @throws NetworkError if the port is in use or invalid
  */

@@ -5,7 +5,7 @@ import { getNamespace } from "../../terminal/kubeconfig.ts";
 import type { Playground } from "../playground.ts";
 import { connectControl } from "./connect.ts";
 
-/** The session that `flotilla` commands run with. */
+/** Returns the session that `flotilla` commands run with. */
 export const createSession = (
   playground: Playground,
   output: "text" | "json" = "text",
@@ -15,7 +15,7 @@ export const createSession = (
   resolveNamespace: async (namespace) => namespace ?? (getNamespace(playground.home) || "default"),
 });
 
-/** The dependencies of `flotilla why`. */
+/** Returns the dependencies of `flotilla why`. */
 export const explainDeps = (playground: Playground): ExplainDeps => ({
   clock: playground.clock,
   api: playground.apiClient(),

@@ -12,7 +12,7 @@ const PAGE_TIMEOUT_MS = 10_000;
 
 const networkOf = (playground: Playground) => shellContainer(playground, "laptop", OUTSIDE).api;
 
-/** The network clients of the simulated host. */
+/** Returns the network clients of the simulated host. */
 export function webPrograms(playground: Playground): Program[] {
   const network = networkOf(playground);
   return [curl, wget, ping].map(({ names, run }) => ({
