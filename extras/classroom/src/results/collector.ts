@@ -51,10 +51,11 @@ export class ResultsCollector {
     const { clock, informers, locator } = this.deps;
     const sets = informers.informer(StatefulSets, { namespace: this.namespace });
     while (!signal.aborted) {
-      const running = sets.lister.list({ namespace: this.namespace }).flatMap((set) => {
+      const running = [];
+      for (const set of sets.lister.list({ namespace: this.namespace })) {
         const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
-        return server ? [{ set, server }] : [];
-      });
+        if (server) running.push({ set, server });
+      }
       for (const server of this.lastResponseMs.keys()) {
         if (!running.some((one) => one.server === server)) this.lastResponseMs.delete(server);
       }

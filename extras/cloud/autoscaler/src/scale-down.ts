@@ -57,18 +57,20 @@ export function utilization(node: Node, pods: readonly Pod[]): number {
 export function unneededNodes(view: View, threshold: number): { node: Node; group: Group }[] {
   const simulation = Simulation.of(view);
   const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
-  return usable.flatMap((info) => {
+  const unneeded = [];
+  for (const info of usable) {
     const { node } = info;
     const group = findGroup(node, view.groups);
     if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true") {
-      return [];
+      continue;
     }
     const pods = [...info.pods.values()].map(({ pod }) => pod);
-    if (utilization(node, pods) >= threshold) return [];
+    if (utilization(node, pods) >= threshold) continue;
     const moving = pods.filter((pod) => !staysWithNode(pod));
-    if (!moving.every(canMove)) return [];
+    if (!moving.every(canMove)) continue;
     const rest = simulation.fork(info);
     const others = rest.nodes.filter((other) => acceptsPods(other.node));
-    return moving.every((pod) => rest.place(pod, others)) ? [{ node, group }] : [];
-  });
+    if (moving.every((pod) => rest.place(pod, others))) unneeded.push({ node, group });
+  }
+  return unneeded;
 }

@@ -49,7 +49,9 @@ export function planScaleUp(view: View): ScaleUpPlan {
   const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
   if (waiting.length === 0) return { scaleUp: undefined, unhelped: [] };
 
-  const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
+  const options = groups
+    .map((group) => optionOf(group, waiting, simulation.fork()))
+    .filter((option) => option !== undefined);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;
   const why =
@@ -58,7 +60,7 @@ export function planScaleUp(view: View): ScaleUpPlan {
       : "no node group has nodes on which it would fit";
   return {
     scaleUp,
-    unhelped: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])),
+    unhelped: waiting.filter((pod) => !scaleUp?.pods.includes(pod)).map((pod) => ({ pod, why })),
   };
 }
 

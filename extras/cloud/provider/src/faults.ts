@@ -49,7 +49,7 @@ export class Faults {
    * admitted.
    */
   throttle(): number | undefined {
-    const throttles = this.list().flatMap((fault) => (fault.kind === "throttled" ? [fault] : []));
+    const throttles = this.list().filter((fault) => fault.kind === "throttled");
     if (throttles.length === 0) {
       this.admittedMs = [];
       return undefined;

@@ -20,12 +20,13 @@ export function planRoutes(
 }
 
 /** Parses the output of `ip route show proto 214`. */
-export const parseRoutes = (text: string): Map<string, string> =>
-  new Map(
-    [...text.matchAll(/^(\S+) via (\S+)/gm)].flatMap(([, cidr, via]) =>
-      cidr && via ? [[cidr, via] as const] : [],
-    ),
-  );
+export function parseRoutes(text: string): Map<string, string> {
+  const routes = new Map<string, string>();
+  for (const [, cidr, via] of text.matchAll(/^(\S+) via (\S+)/gm)) {
+    if (cidr && via) routes.set(cidr, via);
+  }
+  return routes;
+}
 
 /** Updates the routing table of this process's network namespace, which connects all instances. */
 export async function applyRoutes(desired: ReadonlyMap<string, string>): Promise<void> {

@@ -51,7 +51,8 @@ export class LoadBalancers {
   /** Creates or updates a load balancer. An update keeps its addresses. */
   async put(id: string, spec: LoadBalancerSpec): Promise<LoadBalancer> {
     const { loadBalancers } = this.deps.store.records;
-    const taken = new Set(this.list().flatMap((other) => (other.id === id ? [] : other.addresses)));
+    const others = this.list().filter((other) => other.id !== id);
+    const taken = new Set(others.flatMap((other) => other.addresses));
     const addresses = chooseAddresses(
       spec,
       loadBalancers[id]?.addresses ?? [],
@@ -144,7 +145,10 @@ export function buildRelayRules(
   const members = instances.filter(({ id }) => balancer.instances.includes(id));
   return balancer.addresses.flatMap((address) => {
     const isSame = (other: string) => getIpFamily(other) === getIpFamily(address);
-    const targets = members.flatMap(({ addresses }) => addresses.find(isSame) ?? []).sort();
+    const targets = members
+      .map(({ addresses }) => addresses.find(isSame))
+      .filter((target) => target !== undefined)
+      .sort();
     return balancer.listeners.map(({ protocol, port, instancePort }) => ({
       key: `${protocol} ${joinHostPort(address, port)}`,
       protocol,

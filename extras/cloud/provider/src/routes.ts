@@ -55,13 +55,11 @@ export class Routes {
     );
     const isSame = (cidr: string) => (address: string) =>
       address.includes(":") === cidr.includes(":");
-    await this.deps.apply(
-      new Map(
-        this.list().flatMap(({ destination, instance }) => {
-          const via = addresses.get(instance)?.find(isSame(destination));
-          return via ? [[destination, via] as const] : [];
-        }),
-      ),
-    );
+    const nextHops = new Map<string, string>();
+    for (const { destination, instance } of this.list()) {
+      const via = addresses.get(instance)?.find(isSame(destination));
+      if (via) nextHops.set(destination, via);
+    }
+    await this.deps.apply(nextHops);
   }
 }

@@ -33,9 +33,10 @@ export function adopt(
     return undefined;
   }
   for (const { name, isControlPlane, labels } of fresh) {
-    const sameRole = vms.flatMap((other) =>
-      other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : [],
-    );
+    const sameRole = vms
+      .filter((other) => other.isControlPlane === isControlPlane)
+      .map((other) => next[other.name])
+      .filter((record) => record !== undefined);
     const requested = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
     next[name] = {
       id: newId(),

@@ -11,7 +11,9 @@ const USERS: Readonly<Record<string, string>> = {
 };
 
 const accountUser = (account: string) => `system:serviceaccount:kube-system:${account}`;
-const ACCOUNTS = [...new Set(CONTROLLERS.flatMap(({ account }) => account ?? []))];
+const ACCOUNTS = [
+  ...new Set(CONTROLLERS.map(({ account }) => account).filter((account) => account !== undefined)),
+];
 const ACCOUNT_GROUPS = "system:serviceaccounts,system:serviceaccounts:kube-system";
 
 const nodeUser = (node: string) => `system:node:${node}`;

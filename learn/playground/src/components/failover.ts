@@ -36,9 +36,7 @@ export const getShortcuts = (failover: Failover): string[] =>
  * milliseconds.
  */
 export function flagValue(failover: Failover, component: Tunable, name: string): number {
-  const [values] = SHORTCUTS.flatMap(({ flags }) =>
-    flags[component]?.[name] ? [flags[component][name]] : [],
-  );
+  const values = SHORTCUTS.map(({ flags }) => flags[component]?.[name]).find(Boolean);
   if (!values) throw new Error(`no failover shortcut sets --${name} on ${component}`);
   const [upstream, fast] = values;
   const text = failover === "fast" ? fast : upstream;

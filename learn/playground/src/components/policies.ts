@@ -44,7 +44,13 @@ export class PolicyEnforcer {
       this.model = () => {
         known ??= new PolicyModel({
           policies: policies.lister.list().map(parsePolicy),
-          pods: [DNS_POD, ...pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? [])],
+          pods: [
+            DNS_POD,
+            ...pods.lister
+              .list()
+              .map((pod) => toPodInfo(pod))
+              .filter((pod) => pod !== undefined),
+          ],
           namespaces: namespaceLabels(namespaces.lister.list()),
         });
         return known;

@@ -103,7 +103,11 @@ export class ServiceNetwork implements ServiceRoutes {
     if (!this.policies.allows(client, NAME_SERVER, DNS_PORT, "UDP")) return [];
     const config = { domain: DOMAIN, ttlSeconds: TTL_SECONDS, serial: () => 0, pods: true };
     const answer = this.clusterState && answerZone({ name, type: "A" }, this.clusterState, config);
-    return (answer?.answers ?? []).flatMap((record) => (record.type === "A" ? [record.data] : []));
+    const addresses = [];
+    for (const record of answer?.answers ?? []) {
+      if (record.type === "A") addresses.push(record.data);
+    }
+    return addresses;
   }
 
   private rulesOf(node: string): Rules {

@@ -18,9 +18,9 @@ export async function savePlayground(playground: Playground, speed: number): Pro
     failover: cluster.failover,
     nodes: saveNodes(cluster),
     home: saveDirectory(home.root),
-    faults: active.flatMap(({ fault, owner, expiresMs }) =>
-      fault ? [{ fault, owner, leftMs: expiresMs - at }] : [],
-    ),
+    faults: active
+      .map(({ fault, owner, expiresMs }) => fault && { fault, owner, leftMs: expiresMs - at })
+      .filter((saved) => saved !== undefined),
     recording: files.save(),
     ...(lab && { lab }),
     entries: observation.live.full(at).entries,

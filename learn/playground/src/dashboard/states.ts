@@ -14,9 +14,9 @@ export function recordStates(
 ): readonly string[] {
   const states: string[] = [];
   const sample = () => {
-    const stores = [...cluster.members.values()].flatMap(
-      ({ running }) => running?.replica.stateMachine.store ?? [],
-    );
+    const stores = [...cluster.members.values()]
+      .map(({ running }) => running?.replica.stateMachine.store)
+      .filter((store) => store !== undefined);
     const newest = stores.sort((item, other) => other.revision - item.revision)[0];
     const state = newest
       ? `revision ${newest.revision}, checksum ${hashKv(newest, 0).toString(16)}`

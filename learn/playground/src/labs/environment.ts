@@ -46,9 +46,9 @@ export class BrowserLabEnvironment implements LabEnvironment {
     this.archive = archive;
     this.key = createSigner(Buffer.from(archive.key, "base64"));
     this.dirs = inOrder(
-      Object.keys(files).flatMap((path) =>
-        path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [],
-      ),
+      Object.keys(files)
+        .filter((path) => path.endsWith("/lab.yaml"))
+        .map((path) => path.slice(0, path.indexOf("/"))),
     );
   }
 

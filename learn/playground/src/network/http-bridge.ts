@@ -46,7 +46,7 @@ export function apiServerBridge(
 /** Joins the values of repeated headers. */
 export const joinedHeaders = (headers: ClientResponse["headers"]): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(headers).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, [value].flat().join(", ")]],
-    ),
+    Object.entries(headers)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => [name, [value].flat().join(", ")]),
   );

@@ -20,12 +20,10 @@ export function podLines(
     const log = newest && containers.find(newest.id)?.log;
     if (!log) continue;
     const lines = log.text.split("\n").slice(-MAX_LINES - 1, -1);
-    return lines.flatMap((line) => {
-      const parsed = parseLogLine(Buffer.from(line));
-      return parsed
-        ? [{ at: Date.parse(parsed.time), text: parsed.text.toString().trimEnd() }]
-        : [];
-    });
+    return lines
+      .map((line) => parseLogLine(Buffer.from(line)))
+      .filter((parsed) => parsed !== undefined)
+      .map(({ time, text }) => ({ at: Date.parse(time), text: text.toString().trimEnd() }));
   }
   return undefined;
 }

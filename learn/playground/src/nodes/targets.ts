@@ -25,9 +25,12 @@ export const listComponents = ({ nodes }: BrowserCluster): NodeComponent[] =>
   nodes.flatMap(({ components: processes }) => processes);
 
 export function etcdLeader({ members }: BrowserCluster): string | undefined {
-  const leading = [...members].flatMap(([name, { node, isPaused }]) =>
-    !isPaused && node?.status().role === "leader" ? [{ name, term: node.status().term }] : [],
-  );
+  const leading = [];
+  for (const [name, { node, isPaused }] of members) {
+    if (!isPaused && node?.status().role === "leader") {
+      leading.push({ name, term: node.status().term });
+    }
+  }
   return leading.sort((a, b) => b.term - a.term)[0]?.name;
 }
 

@@ -43,10 +43,10 @@ export async function makeScenario(
       const { apiVersion, items } = await api.get<
         KubeObject & { apiVersion: string; items: KubeObject[] }
       >(typeNamed(type), {}, { resourceVersion: "0" });
-      return items.flatMap((item) => {
-        const object = { ...item, apiVersion, kind };
-        return isUserCreated(object) ? minimal(object) : [];
-      });
+      return items
+        .map((item) => ({ ...item, apiVersion, kind }))
+        .filter((object) => isUserCreated(object))
+        .map((object) => minimal(object));
     }),
   );
   const objects = found

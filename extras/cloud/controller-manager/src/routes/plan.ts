@@ -28,9 +28,9 @@ export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Rout
   ) => a.instance === b.instance && a.destination === b.destination;
   return {
     create: desired.filter((one) => !routes.some((route) => isSame(one, route))),
-    remove: routes.flatMap((route) =>
-      desired.some((one) => isSame(one, route)) ? [] : [route.id],
-    ),
+    remove: routes
+      .filter((route) => !desired.some((one) => isSame(one, route)))
+      .map(({ id }) => id),
   };
 }
 

@@ -48,7 +48,8 @@ export function buildBalancerSpec(service: Service, nodes: readonly Node[]): Loa
     listeners,
     instances: nodes
       .filter(isExternallyAccessible)
-      .flatMap((node) => parseInstanceId(node.spec?.providerID) ?? [])
+      .map((node) => parseInstanceId(node.spec?.providerID))
+      .filter((id) => id !== undefined)
       .sort(),
     // With externalTrafficPolicy Local, only nodes with local endpoints pass this health check.
     healthPort: (isLocal && spec.healthCheckNodePort) || KUBE_PROXY_HEALTH_PORT,

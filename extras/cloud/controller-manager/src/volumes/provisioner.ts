@@ -85,7 +85,8 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
   const unbound = () =>
     claims.lister
       .list()
-      .flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+      .filter(({ spec }) => !spec?.volumeName)
+      .map(({ metadata }) => objectKey(metadata));
   controller.watch(classes, unbound, { on: ["add"] });
   controller.watch(nodes, unbound, { on: ["add"] });
   return controller;

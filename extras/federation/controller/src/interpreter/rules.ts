@@ -40,14 +40,14 @@ export function sumCounters(
   members: readonly MemberStatus[],
   names: readonly string[],
 ): Record<string, number> {
-  return Object.fromEntries(
-    names.flatMap((name) => {
-      const counts = members.flatMap(({ status }) =>
-        typeof status[name] === "number" ? [status[name] as number] : [],
-      );
-      return counts.length > 0 ? [[name, counts.reduce((a, b) => a + b, 0)]] : [];
-    }),
-  );
+  const sums: Record<string, number> = {};
+  for (const name of names) {
+    const counts = members
+      .map(({ status }) => status[name])
+      .filter((count) => typeof count === "number");
+    if (counts.length > 0) sums[name] = counts.reduce((a, b) => a + b, 0);
+  }
+  return sums;
 }
 
 /**

@@ -20,8 +20,8 @@ export function availableReplicas({ status }: Cluster, request: ResourceList = {
     pods: parseQuantity("1").nanos,
     ...Object.fromEntries(Object.keys(request).map((name) => [name, nanos(request, name)])),
   };
-  const capacity = Object.entries(one).flatMap(([resource, each]) =>
-    each > 0n ? [Number(free(resource) / each)] : [],
-  );
+  const capacity = Object.entries(one)
+    .filter(([, each]) => each > 0n)
+    .map(([resource, each]) => Number(free(resource) / each));
   return Math.max(0, Math.min(...capacity));
 }

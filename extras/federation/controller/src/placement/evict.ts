@@ -26,9 +26,10 @@ export function evictionTime({ spec }: Cluster, placement: Spec["placement"]): n
         toleratesTaint(toleration, taint),
       );
       if (matching.length === 0) return 0;
-      const limits = matching.flatMap(({ tolerationSeconds }) =>
-        tolerationSeconds === undefined ? [] : [Number(tolerationSeconds)],
-      );
+      const limits = matching
+        .map(({ tolerationSeconds }) => tolerationSeconds)
+        .filter((seconds) => seconds !== undefined)
+        .map(Number);
       return limits.length === 0
         ? Infinity
         : Date.parse(taint.timeAdded ?? "") + Math.min(...limits) * 1000;

@@ -70,7 +70,8 @@ export function schedule(
     .map((cluster) => ({ cluster, why: filterReason(cluster, spec) }));
   const feasible = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
   if (feasible.length === 0) {
-    return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
+    const reasons = filtered.map(({ why }) => why).filter((why) => why !== undefined);
+    return { kind: "no-fit", message: fitError(reasons) };
   }
 
   const { replicas = 0, placement } = spec;

@@ -200,22 +200,22 @@ function sourcesOf(
   namespace: string,
   isReady: (cluster: string) => boolean,
 ): ServiceSource[] {
-  return members.flatMap((member) => {
+  const sources: ServiceSource[] = [];
+  for (const member of members) {
     const { exports, services, slices } = cachesOf(member);
     const exported = exports.lister.get(name, namespace);
-    if (!exported || exported.metadata.deletionTimestamp) return [];
+    if (!exported || exported.metadata.deletionTimestamp) continue;
     const service = services.lister.get(name, namespace);
     const serviceSlices = slices.lister.byIndex("service", `${namespace}/${name}`);
-    return [
-      {
-        cluster: member.name,
-        isReady: isReady(member.name),
-        export: exported,
-        service,
-        slices: serviceSlices,
-      },
-    ];
-  });
+    sources.push({
+      cluster: member.name,
+      isReady: isReady(member.name),
+      export: exported,
+      service,
+      slices: serviceSlices,
+    });
+  }
+  return sources;
 }
 
 /**

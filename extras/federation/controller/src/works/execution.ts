@@ -83,9 +83,8 @@ export function startExecutionController(context: FederationContext): Reconciler
   const worksOf = (cluster: string) =>
     works.lister
       .list()
-      .flatMap(({ metadata }) =>
-        clusterOfWorks(metadata.namespace) === cluster ? [objectKey(metadata)] : [],
-      );
+      .filter(({ metadata }) => clusterOfWorks(metadata.namespace) === cluster)
+      .map(({ metadata }) => objectKey(metadata));
   controller.watch(clusters, ({ metadata }) => worksOf(metadata.name), {
     changed: (cluster, old) =>
       !jsonEqual(cluster.status?.conditions, old.status?.conditions) ||

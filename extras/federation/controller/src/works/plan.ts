@@ -37,9 +37,9 @@ export function planWorks({
   works,
 }: WorksInput): WorkAction[] {
   const { spec, metadata } = binding;
-  const targets = (spec.clusters ?? []).flatMap(
-    ({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? [],
-  );
+  const targets = (spec.clusters ?? [])
+    .map(({ name }) => clusters.find((cluster) => cluster.metadata.name === name))
+    .filter((cluster) => cluster !== undefined);
 
   const desired = targets.map((cluster): WorkAction[] => {
     const at = { namespace: worksNamespace(cluster.metadata.name), name: workName(spec.resource) };

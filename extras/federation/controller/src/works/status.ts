@@ -16,21 +16,21 @@ type Status = NonNullable<ResourceBinding["status"]>;
 
 /** Collects the status of an object from its Works, with one entry per cluster. */
 export function aggregateStatus(works: readonly Work[]): AggregatedStatusItem[] {
-  return works
-    .flatMap((work) => {
-      const clusterName = clusterOfWorks(work.metadata.namespace);
-      if (clusterName === undefined) return [];
-      const [manifest] = work.status?.manifestStatuses ?? [];
-      const applied = work.status?.conditions?.find(({ type }) => type === "Applied");
-      return {
-        clusterName,
-        ...(manifest?.status ? { status: manifest.status } : {}),
-        applied: applied?.status === "True",
-        ...(applied?.status === "False" ? { appliedMessage: applied.message ?? "" } : {}),
-        health: manifest?.health ?? ("Unknown" as const),
-      };
-    })
-    .sort((a, b) => (a.clusterName < b.clusterName ? -1 : 1));
+  const items: AggregatedStatusItem[] = [];
+  for (const work of works) {
+    const clusterName = clusterOfWorks(work.metadata.namespace);
+    if (clusterName === undefined) continue;
+    const [manifest] = work.status?.manifestStatuses ?? [];
+    const applied = work.status?.conditions?.find(({ type }) => type === "Applied");
+    items.push({
+      clusterName,
+      ...(manifest?.status ? { status: manifest.status } : {}),
+      applied: applied?.status === "True",
+      ...(applied?.status === "False" ? { appliedMessage: applied.message ?? "" } : {}),
+      health: manifest?.health ?? "Unknown",
+    });
+  }
+  return items.sort((a, b) => (a.clusterName < b.clusterName ? -1 : 1));
 }
 
 /** Returns a binding's status with the aggregated status and the FullyApplied condition. */

@@ -267,9 +267,9 @@ class Proof {
         }),
       ),
     ]);
-    const problems = results.flatMap((each) =>
-      each.status === "rejected" ? [(each.reason as Error).message] : [],
-    );
+    const problems = results
+      .filter((each) => each.status === "rejected")
+      .map((each) => (each.reason as Error).message);
     if (problems.length > 0) throw new Error(problems.join("\n"));
   }
 

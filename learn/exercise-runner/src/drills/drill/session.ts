@@ -232,7 +232,9 @@ export class DrillSession {
    */
   answer(choices: readonly number[]): Promise<void> {
     return this.whileIn("repaired", async (active, drill) => {
-      const causes = choices.flatMap((number) => drill.choices[number - 1]?.name ?? []);
+      const causes = choices
+        .map((number) => drill.choices[number - 1]?.name)
+        .filter((name) => name !== undefined);
       if (causes.length === 0 || causes.length < choices.length) {
         throw new DrillError((messages) => messages.noChoice(drill.choices.length));
       }

@@ -15,7 +15,9 @@ export const fileArchive = (dir: string): Archive => ({
   pathFor: (name) => join(dir, `${name}.jsonl`),
   list: () =>
     existsSync(dir)
-      ? readdirSync(dir).flatMap((name) => (name.endsWith(".jsonl") ? [join(dir, name)] : []))
+      ? readdirSync(dir)
+          .filter((name) => name.endsWith(".jsonl"))
+          .map((name) => join(dir, name))
       : [],
   size: (path) => (existsSync(path) ? statSync(path).size : 0),
   read: (path) => readFileSync(path, "utf8"),

@@ -46,15 +46,16 @@ export function createControlClient(channel: Channel): Control {
       (await channel.call(ControlService.leader, { component }, options)).identity,
     async faults() {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
-      const kinds = faults.flatMap(({ fault }) => fault?.kind ?? []);
+      const kinds = faults.map(({ fault }) => fault?.kind).filter((kind) => kind !== undefined);
 
       return {
         cuts: kinds.flatMap((kind) =>
           kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [],
         ),
-        slowDisks: kinds.flatMap((kind) =>
-          kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.node] : [],
-        ),
+        slowDisks: kinds
+          .filter((kind) => kind.$case === "etcd")
+          .filter(({ value }) => value.faults?.disk?.syncDelayMs)
+          .map(({ value }) => value.node),
       };
     },
     async heal() {

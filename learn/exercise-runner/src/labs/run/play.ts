@@ -181,7 +181,10 @@ function findTextErrors(
     for (const question of lab.spec.steps.flatMap(({ predict, ask }) => [...predict, ...ask])) {
       const { choices } = parseChoices(
         fill(
-          guide.sections.flatMap(({ questions }) => questions[question.name] ?? []).join(),
+          guide.sections
+            .map(({ questions }) => questions[question.name])
+            .filter((text) => text !== undefined)
+            .join(),
           run,
           language,
         ),

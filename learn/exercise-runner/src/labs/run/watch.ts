@@ -107,6 +107,7 @@ function openQuestion({ spec }: Lab, run: Run, tracker: ProgressTracker): string
   const { predict = [], ask = [] } = spec.steps[run.step] ?? {};
   const open = tracker
     .missing()
-    .flatMap((missing) => ("question" in missing ? [missing.question] : []));
+    .filter((missing) => "question" in missing)
+    .map(({ question }) => question);
   return [...predict, ...ask].find(({ name }) => open.includes(name))?.name;
 }

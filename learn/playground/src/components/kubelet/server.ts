@@ -116,9 +116,10 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
       podRef: { name, namespace },
       containers: runtime
         .containersOf((pod) => pod.uid === uid)
-        .flatMap(({ name, state }) =>
-          state.kind === "running" ? [{ name, ...state.task.usage() }] : [],
-        ),
+        .map(({ name, state }) =>
+          state.kind === "running" ? { name, ...state.task.usage() } : undefined,
+        )
+        .filter((container) => container !== undefined),
     }));
 
   const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];

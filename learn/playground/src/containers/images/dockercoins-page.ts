@@ -14,13 +14,16 @@ const WIDTH = 480;
 const HEIGHT = 140;
 
 /** Returns the hashes per second at each sample but the first. */
-const speedsOf = (samples: readonly Sample[]): number[] =>
-  samples.flatMap((sample, at) => {
+function speedsOf(samples: readonly Sample[]): number[] {
+  const speeds = [];
+  for (const [at, sample] of samples.entries()) {
     const earlier = samples[Math.max(0, at - SMOOTHING_SAMPLES)];
-    return earlier && sample.now > earlier.now
-      ? [(sample.hashes - earlier.hashes) / (sample.now - earlier.now)]
-      : [];
-  });
+    if (earlier && sample.now > earlier.now) {
+      speeds.push((sample.hashes - earlier.hashes) / (sample.now - earlier.now));
+    }
+  }
+  return speeds;
+}
 
 /**
  * Renders the page with the graph of the mining speed.
