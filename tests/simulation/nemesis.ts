@@ -50,7 +50,7 @@ const FAULTS: readonly Fault[] = [
       const [name, runtime] = simulator.pick([...runtimes]);
       supervisors
         .find((supervisor) => supervisor.name === name)!
-        .running?.kill("power failure", true);
+        .running?.kill("power failure", { silently: true });
       runtime.powerOff();
     },
   },

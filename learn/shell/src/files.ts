@@ -5,7 +5,7 @@ export class File {
   text: string;
   readonly isProgram: boolean;
 
-  constructor(text = "", isProgram = false) {
+  constructor(text = "", { isProgram = false } = {}) {
     this.text = text;
     this.isProgram = isProgram;
   }

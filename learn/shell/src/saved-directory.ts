@@ -19,7 +19,7 @@ export const loadDirectory = (saved: SavedDirectory): Directory =>
   new Directory(
     new Map(
       Object.entries(saved).map(([name, entry]) => {
-        if (entry === null) return [name, new File("", true)];
+        if (entry === null) return [name, new File("", { isProgram: true })];
         return [name, typeof entry === "string" ? new File(entry) : loadDirectory(entry)];
       }),
     ),

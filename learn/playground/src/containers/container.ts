@@ -196,7 +196,7 @@ export class Container {
       ? []
       : [...PROGRAMS, ...CONTAINER_PROGRAMS].flatMap((program) => program.names);
     for (const name of [...names, ...(image.programs ?? []).flatMap((program) => program.names)]) {
-      if (!tree.find(`/bin/${name}`)) tree.put(`/bin/${name}`, new File("", true));
+      if (!tree.find(`/bin/${name}`)) tree.put(`/bin/${name}`, new File("", { isProgram: true }));
     }
     tree.mount(volumes, { readOnlyRoot: this.options.hasReadOnlyRoot });
     return tree;

@@ -127,17 +127,17 @@ export class PodNetwork {
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
 
-    const report = (isAccepted: boolean) =>
+    const report = ({ isAccepted }: { isAccepted: boolean }) =>
       this.onAttempt({ client: client.address, destination, isAccepted });
 
     if (endpoint !== "none" && !(pod && this.services.allows(client, endpoint))) {
-      report(false);
+      report({ isAccepted: false });
       return this.failLater(pod ? "Connection timed out" : "No route to host");
     }
 
     return new Promise<T>((resolve, reject) => {
       const fail = (message: string) => {
-        report(false);
+        report({ isAccepted: false });
         reject(new NetworkError(message));
       };
       const lost = () => fail("Connection timed out");
@@ -153,7 +153,7 @@ export class PodNetwork {
 
       wire.toServer(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.toClient(refuse);
-        report(true);
+        report({ isAccepted: true });
         try {
           const result = await use(found.server, client.address);
           wire.toClient(() => resolve(result));

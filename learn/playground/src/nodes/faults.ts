@@ -30,7 +30,7 @@ export function prepareFault(
 ): InjectedFault {
   if (supportsFault(FAULT_CAPABILITIES, { kind })) {
     if (kind?.$case === "process") return processFault(cluster, live, kind.value);
-    if (kind?.$case === "power") return nodeFault(cluster, kind.value.nodes, false);
+    if (kind?.$case === "power") return nodeFault(cluster, kind.value.nodes, { isPause: false });
     if (kind?.$case === "network") return partition(cluster, kind.value);
 
     const delayMs = kind?.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs;
@@ -46,7 +46,11 @@ function requireNode(cluster: BrowserCluster, name: string) {
 }
 
 /** Pauses nodes, or powers them off. */
-function nodeFault(cluster: BrowserCluster, names: string[], isPause: boolean): InjectedFault {
+function nodeFault(
+  cluster: BrowserCluster,
+  names: string[],
+  { isPause }: { isPause: boolean },
+): InjectedFault {
   const nodes = new Map(names.map((name) => [name, requireNode(cluster, name)]));
   const hits = new Set<string>();
   return {
@@ -82,7 +86,7 @@ function processFault(
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
-  if (target.kind === "node") return nodeFault(cluster, [target.name], isPause);
+  if (target.kind === "node") return nodeFault(cluster, [target.name], { isPause });
 
   const hits = new Set<string>();
   const targetNames = new Set(target.components.map(({ name }) => name));

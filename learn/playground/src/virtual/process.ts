@@ -105,7 +105,7 @@ export class SimProcess {
   }
 
   /** Kills the process. If its whole node fails (`silently`), its connections stay half-open. */
-  kill(why: string, silently = false): void {
+  kill(why: string, { silently = false } = {}): void {
     if (this.kind === "ended") return;
     const { simulator, network, name, url, ended } = this.deps;
     this.gate.end();

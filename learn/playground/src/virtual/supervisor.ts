@@ -49,7 +49,7 @@ export class Supervisor {
   /** Powers off the component's node, which leaves its connections half-open. */
   powerOff(): void {
     this.isOn = false;
-    this.process?.kill("the node is off", true);
+    this.process?.kill("the node is off", { silently: true });
   }
 
   powerOn(): void {

@@ -131,6 +131,6 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
       Object.assign(session.process, streams);
       return 0;
     }
-    throw new ExitError(await session.runProgram(args, streams, undefined, true));
+    throw new ExitError(await session.runProgram(args, streams, undefined, { isExec: true }));
   },
 };

@@ -65,14 +65,18 @@ class Parser {
    */
   finish(): void {
     if (this.pendingHereDocuments.length > 0) {
-      throw new ScriptError("syntax error: the here-document isn't complete", true);
+      throw new ScriptError("syntax error: the here-document isn't complete", {
+        isUnfinished: true,
+      });
     }
   }
 
   unexpected(): ScriptError {
     const { text, at } = this.reader;
     const found = /^(\n|&&|\|\||;;|[^\s;&|()]+|.)/.exec(text.slice(at))?.[0];
-    if (found === undefined) return new ScriptError("syntax error: unexpected end of file", true);
+    if (found === undefined) {
+      return new ScriptError("syntax error: unexpected end of file", { isUnfinished: true });
+    }
     return new ScriptError(
       `syntax error: unexpected ${found === "\n" ? "newline" : JSON.stringify(found)}`,
     );
@@ -95,7 +99,9 @@ class Parser {
         const text = withoutTabs ? line.replace(/^\t+/, "") : line;
         if (text.replace("\n", "") === end) break;
         if (reader.at >= reader.text.length) {
-          throw new ScriptError("syntax error: the here-document isn't complete", true);
+          throw new ScriptError("syntax error: the here-document isn't complete", {
+            isUnfinished: true,
+          });
         }
         body += text;
       }

@@ -53,7 +53,7 @@ export interface Session {
     words: readonly string[],
     streams: Streams,
     more?: Map<string, string>,
-    isLast?: boolean,
+    options?: { isExec?: boolean },
   ): Promise<number>;
 }
 

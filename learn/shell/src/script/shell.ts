@@ -144,7 +144,7 @@ export class Shell implements Session, Values {
    * Runs a script's statements and returns the exit code.
    * @param isTested whether the exit code is used as a condition, so that `set -e` doesn't apply
    */
-  async run(script: Script, streams: Streams, isTested = false): Promise<number> {
+  async run(script: Script, streams: Streams, { isTested = false } = {}): Promise<number> {
     for (const statement of script) {
       if (statement.background) {
         this.start(statement, streams);
@@ -170,7 +170,7 @@ export class Shell implements Session, Values {
     const job = this.fork(
       quiet,
       (shell) => shell.run([{ ...statement, background: false }], quiet),
-      false,
+      { isForeground: false },
     );
     this.jobs.set(this.process.system.processes.last, job);
     this.status = 0;
@@ -218,8 +218,7 @@ export class Shell implements Session, Values {
       const result = this.fork(
         stageStreams,
         (shell) => shell.runCommand(command, stageStreams, isTested),
-        true,
-        stop.signal,
+        { stop: stop.signal },
       );
       results.push(
         result.finally(() => {
@@ -242,8 +241,7 @@ export class Shell implements Session, Values {
   private async fork(
     streams: Streams,
     task: (shell: Shell, streams: Streams) => Promise<number>,
-    isForeground = true,
-    stop?: AbortSignal,
+    { isForeground = true, stop }: { isForeground?: boolean; stop?: AbortSignal } = {},
   ): Promise<number> {
     const { system, words, variables, dir } = this.process;
     const process = new Process({ ...streamsOf(streams), system, words, variables, dir });
@@ -254,7 +252,7 @@ export class Shell implements Session, Values {
     for (const option of this.options) shell.options.add(option);
     shell.status = this.status;
     stop?.addEventListener("abort", () => process.send("PIPE"));
-    return this.runChild(process, isForeground, async () => {
+    return this.runChild(process, { isForeground }, async () => {
       try {
         return await task(shell, streams);
       } catch (error) {
@@ -269,7 +267,7 @@ export class Shell implements Session, Values {
   /** Runs a child process, which is killed if this shell is. */
   private async runChild(
     child: Process,
-    isForeground: boolean,
+    { isForeground }: { isForeground: boolean },
     task: () => number | Promise<number>,
   ): Promise<number> {
     const { signal } = this.process;
@@ -313,22 +311,22 @@ export class Shell implements Session, Values {
         return this.runSimple(command, streams, isTested);
       case "group":
         if (command.subshell) {
-          return this.fork(streams, (shell) => shell.run(command.body, streams, isTested));
+          return this.fork(streams, (shell) => shell.run(command.body, streams, { isTested }));
         }
-        return this.run(command.body, streams, isTested);
+        return this.run(command.body, streams, { isTested });
       case "function":
         this.functions.set(command.name, command.body);
         return 0;
       case "if":
         for (const { test, body } of command.cases) {
-          if ((await this.run(test, streams, true)) === 0) {
+          if ((await this.run(test, streams, { isTested: true })) === 0) {
             return this.body(body, streams, isTested);
           }
         }
         return this.body(command.otherwise, streams, isTested);
       case "while": {
         const next = async () =>
-          ((await this.run(command.test, streams, true)) === 0) !== command.until;
+          ((await this.run(command.test, streams, { isTested: true })) === 0) !== command.until;
         return this.loop(next, command.body, streams, isTested);
       }
       case "for": {
@@ -356,7 +354,7 @@ export class Shell implements Session, Values {
 
   private body(script: Script, streams: Streams, isTested: boolean): Promise<number> {
     this.status = 0;
-    return this.run(script, streams, isTested);
+    return this.run(script, streams, { isTested });
   }
 
   private async loop(
@@ -368,7 +366,7 @@ export class Shell implements Session, Values {
     let status = 0;
     while (await next()) {
       try {
-        status = await this.run(body, streams, isTested);
+        status = await this.run(body, streams, { isTested });
       } catch (error) {
         if (!(error instanceof JumpError) || error.kind === "return") throw error;
         if (error.levels > 1) throw new JumpError(error.kind, error.levels - 1); // a jump has no cause
@@ -434,7 +432,7 @@ export class Shell implements Session, Values {
     words: readonly string[],
     streams: Streams,
     more = new Map<string, string>(),
-    isExec = false,
+    { isExec = false } = {},
   ): Promise<number> {
     const { system, dir } = this.process;
     const name = words[0]!;
@@ -464,7 +462,7 @@ export class Shell implements Session, Values {
     }
 
     const child = new Process({ ...streamsOf(streams), system, words, variables, dir });
-    const code = await this.runChild(child, true, () => program.run(child));
+    const code = await this.runChild(child, { isForeground: true }, () => program.run(child));
     if (code !== 0 && !child.signal.aborted) printHint();
     return code;
   }

@@ -77,7 +77,7 @@ export class ScriptError extends Error {
   /** Whether more lines could complete it. */
   readonly isUnfinished: boolean;
 
-  constructor(message: string, isUnfinished = false) {
+  constructor(message: string, { isUnfinished = false } = {}) {
     super(message);
     this.isUnfinished = isUnfinished;
   }

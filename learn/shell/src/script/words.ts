@@ -56,7 +56,7 @@ export class WordReader {
           parts.push({ kind: "text", quoted: true, text: this.text[this.at++] ?? "" });
         }
       } else if (char === "$" || char === "`") {
-        parts.push(this.expansion(false));
+        parts.push(this.expansion({ quoted: false }));
       } else {
         parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
       }
@@ -66,7 +66,7 @@ export class WordReader {
 
   private until(end: string): string {
     const stop = this.text.indexOf(end, this.at);
-    if (stop < 0) throw new ScriptError(`unterminated quoted string`, true);
+    if (stop < 0) throw new ScriptError(`unterminated quoted string`, { isUnfinished: true });
     const text = this.text.slice(this.at, stop);
     this.at = stop + end.length;
     return text;
@@ -81,7 +81,9 @@ export class WordReader {
     for (;;) {
       const char = this.text[this.at];
       if (char === undefined) {
-        if (end !== undefined) throw new ScriptError("unterminated quoted string", true);
+        if (end !== undefined) {
+          throw new ScriptError("unterminated quoted string", { isUnfinished: true });
+        }
         return joined(parts);
       }
       if (char === end) {
@@ -98,7 +100,7 @@ export class WordReader {
         }
         this.at += 2;
       } else if (char === "$" || char === "`") {
-        parts.push(this.expansion(true));
+        parts.push(this.expansion({ quoted: true }));
       } else {
         parts.push({ kind: "text", quoted: true, text: char });
         this.at++;
@@ -106,7 +108,7 @@ export class WordReader {
     }
   }
 
-  private expansion(quoted: boolean): Part {
+  private expansion({ quoted }: { quoted: boolean }): Part {
     if (this.take("`")) {
       const script = this.until("`").replace(/\\([\\`$])/g, "$1");
       return {
@@ -119,7 +121,9 @@ export class WordReader {
     if (this.take("((")) return { kind: "sum", quoted, text: this.arithmetic() };
     if (this.take("(")) {
       const script = this.commands(this, ")");
-      if (!this.take(")")) throw new ScriptError('syntax error: expecting ")"', true);
+      if (!this.take(")")) {
+        throw new ScriptError('syntax error: expecting ")"', { isUnfinished: true });
+      }
       return { kind: "output", quoted, script };
     }
     if (this.take("{")) return this.inBraces(quoted);
@@ -135,7 +139,7 @@ export class WordReader {
     if (name === undefined) throw new ScriptError("syntax error: bad substitution");
     const operator = isLength ? "length" : (this.match(OPERATOR) ?? "");
     const other = this.parts((char) => char === "}");
-    if (!this.take("}")) throw new ScriptError('syntax error: missing "}"', true);
+    if (!this.take("}")) throw new ScriptError('syntax error: missing "}"', { isUnfinished: true });
     if (operator === "" && other.length > 0) {
       throw new ScriptError("syntax error: bad substitution");
     }
@@ -147,9 +151,11 @@ export class WordReader {
     const parts: Part[] = [];
     for (let open = 0; open > 0 || !this.startsWith("))"); ) {
       const char = this.text[this.at];
-      if (char === undefined) throw new ScriptError('syntax error: missing "))"', true);
+      if (char === undefined) {
+        throw new ScriptError('syntax error: missing "))"', { isUnfinished: true });
+      }
       if (char === "$" || char === "`") {
-        parts.push(this.expansion(true));
+        parts.push(this.expansion({ quoted: true }));
         continue;
       }
       if (char === "(") open++;

@@ -361,7 +361,7 @@ async function revert(
   const damage = await findDamage();
   if (damage !== undefined) return { isHealthy: false, failures: [...failures, damage] };
 
-  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) =>
+  await removeNamespace(env.lab, drill.namespace, { wait: true }).catch((error: Error) =>
     failures.push(error.message),
   );
   return { isHealthy: true, failures };

@@ -190,7 +190,7 @@ export function runTrial(
         await deploy(env, drill, active.before),
         symptomTimeoutMs,
       );
-      await proof.expectDetected(false, "before break");
+      await proof.expectDetected({ expected: false, when: "before break" });
       endPhase("deploy");
 
       await inject(env, drill);
@@ -243,7 +243,10 @@ class Proof {
     this.scripts = new DrillScripts(env, drill);
   }
 
-  async expectDetected(expected: boolean, when: string, causes = this.drill.causes): Promise<void> {
+  async expectDetected(
+    { expected, when }: { expected: boolean; when: string },
+    causes = this.drill.causes,
+  ): Promise<void> {
     for (const cause of causes.filter((each) => !isTask(each))) {
       const { passed, output } = await this.scripts.attempt(cause, cause.detect);
       if (passed !== expected) {
@@ -305,12 +308,12 @@ class Proof {
    */
   async solutionsPass(): Promise<void> {
     for (const cause of this.drill.causes.toReversed()) {
-      await this.expectDetected(true, "before its solution", [cause]);
+      await this.expectDetected({ expected: true, when: "before its solution" }, [cause]);
       await this.scripts.mustRun(cause, "solution", cause.solution);
     }
     const result = await grade(this.env, this.drill, this.healthy, getRecoveryTimeout(this.drill));
     if (result.failed) throw new Error(`the solution ${verdictOf(result)}`);
-    await this.expectDetected(false, "after its solution");
+    await this.expectDetected({ expected: false, when: "after its solution" });
   }
 
   /**

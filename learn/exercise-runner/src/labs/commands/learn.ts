@@ -123,7 +123,7 @@ async function waitForCorrectAnswers(
   const isKnown = (run: Run) =>
     questions.every((question) => getCorrectAnswer(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
-  const tracker = new ProgressTracker(labEnv, lab, journal, false);
+  const tracker = new ProgressTracker(labEnv, lab, journal, { finishesSteps: false });
   try {
     await tracker.until(isKnown, AbortSignal.timeout(OBSERVE_MS));
     return tracker.run;

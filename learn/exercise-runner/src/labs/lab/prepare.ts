@@ -64,12 +64,12 @@ async function prepare(
   const { name, spec } = found.lab;
   if (labEnv.hasDrill?.()) throw new LabError((messages) => messages.drillRunning);
   await checkSize(labEnv, found);
-  await tearDownCurrent(labEnv, true);
+  await tearDownCurrent(labEnv, { wait: true });
 
   const { config, failoverShortcuts } = await control.status();
   const flagsBefore = config?.flags ?? [];
   const namespace = getNamespace(name);
-  if ((await removeNamespace(labEnv, namespace, true)) === "foreign") {
+  if ((await removeNamespace(labEnv, namespace, { wait: true })) === "foreign") {
     throw new LabError((messages) => messages.namespaceTaken(namespace));
   }
 
@@ -111,10 +111,13 @@ async function prepare(
 }
 
 /** Tears down the lab in progress, if any, and reverts the changes made by it or by the learner. */
-export const tearDownLab = (labEnv: LabEnvironment, wait = true): Promise<boolean> =>
-  labEnv.withLock(() => tearDownCurrent(labEnv, wait));
+export const tearDownLab = (labEnv: LabEnvironment, { wait = true } = {}): Promise<boolean> =>
+  labEnv.withLock(() => tearDownCurrent(labEnv, { wait }));
 
-async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<boolean> {
+async function tearDownCurrent(
+  labEnv: LabEnvironment,
+  { wait }: { wait: boolean },
+): Promise<boolean> {
   const current = labEnv.activeLab();
   if (!current) return false;
   await restore(labEnv.control, labEnv.deps.clock);
@@ -123,7 +126,7 @@ async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<b
   const namespace = getNamespace(lab.name);
   await mustRun("cleaning up the lab", lab.spec.cleanUp, labEnv.scripts(namespace, values));
   await restoreFlags(labEnv.control, current.flagsBefore);
-  await removeNamespace(labEnv, namespace, wait);
+  await removeNamespace(labEnv, namespace, { wait });
   await labEnv.useNamespaces(current.namespacesBefore);
   labEnv.setCurrent(undefined);
   return true;
@@ -180,7 +183,7 @@ export async function createNamespace(labEnv: LabEnvironment, name: string): Pro
 export async function removeNamespace(
   labEnv: LabEnvironment,
   name: string,
-  wait: boolean,
+  { wait }: { wait: boolean },
 ): Promise<"removed" | "foreign"> {
   const { api, deps } = labEnv;
   const ifFound = <T>(request: () => Promise<T>) =>

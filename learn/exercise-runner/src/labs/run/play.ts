@@ -43,7 +43,7 @@ export async function runSolution(
       findTextErrors(labEnv, found, replay(found.lab, journal.read()))
     );
   } finally {
-    await tearDownLab(labEnv, false);
+    await tearDownLab(labEnv, { wait: false });
     for (const path of archive.list()) archive.remove(path);
   }
 }

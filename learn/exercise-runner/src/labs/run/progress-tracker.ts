@@ -33,7 +33,7 @@ export class ProgressTracker {
    * @param finishesSteps if false, only facts are recorded, and another command completes the step
    *   and reports it
    */
-  constructor(labEnv: LabEnvironment, lab: Lab, journal: Journal, finishesSteps = true) {
+  constructor(labEnv: LabEnvironment, lab: Lab, journal: Journal, { finishesSteps = true } = {}) {
     this.finishesSteps = finishesSteps;
     this.labEnv = labEnv;
     this.lab = lab;
