@@ -67,9 +67,9 @@ const crash = (error: Error): void =>
   });
 
 const argumentsOf = (flags: EtcdFlags): string[] =>
-  Object.entries(flags).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}=${Array.isArray(value) ? value.join(",") : value}`],
-  );
+  Object.entries(flags)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `--${name}=${Array.isArray(value) ? value.join(",") : value}`);
 
 /** Returns URLs with free loopback ports. */
 async function freeUrls(count: number): Promise<string[]> {

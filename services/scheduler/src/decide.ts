@@ -107,7 +107,8 @@ function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const begin = (view: Cycle) =>
     plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(view) }));
   const first = begin(cycle);
-  const postFilter = () => first.flatMap(({ instance }) => instance.postFilter?.() ?? []);
+  const postFilter = () =>
+    first.map(({ instance }) => instance.postFilter?.()).filter((result) => result !== undefined);
   const withNominated = cycle.snapshot.copies.filter(({ nominated }) => nominated.size > 0);
   const firstVerdict = filtersOf(first);
   if (withNominated.length === 0) {
@@ -134,10 +135,12 @@ function chosen(
   evaluated: number,
 ): Decision {
   const reserve = () =>
-    running.flatMap(({ plugin, instance }) => {
-      const reservation = instance.reserve?.(node);
-      return reservation ? [{ plugin: plugin.name, ...reservation }] : [];
-    });
+    running
+      .map(({ plugin, instance }) => {
+        const reservation = instance.reserve?.(node);
+        return reservation ? { plugin: plugin.name, ...reservation } : undefined;
+      })
+      .filter((reservation) => reservation !== undefined);
   return { kind: "node", node, evaluated, feasible, reserve };
 }
 
@@ -163,12 +166,16 @@ type Verdict = { rejection: Rejection; plugin: string } | { why: string } | unde
  * given pod, and are left out here once.
  */
 function filtersOf(running: readonly Running[]): (node: NodeInfo) => Verdict {
-  const allowLists = running.flatMap(({ plugin, instance: { nodeNames } }) =>
-    nodeNames ? [{ plugin: plugin.name, nodeNames }] : [],
-  );
-  const filters = running.flatMap(({ plugin, instance: { filter } }) =>
-    filter ? [{ plugin: plugin.name, filter }] : [],
-  );
+  const allowLists = running
+    .map(({ plugin, instance: { nodeNames } }) =>
+      nodeNames ? { plugin: plugin.name, nodeNames } : undefined,
+    )
+    .filter((list) => list !== undefined);
+  const filters = running
+    .map(({ plugin, instance: { filter } }) =>
+      filter ? { plugin: plugin.name, filter } : undefined,
+    )
+    .filter((entry) => entry !== undefined);
   return (node) => {
     for (const { plugin, nodeNames } of allowLists) {
       if (!nodeNames.has(node.name)) {

@@ -202,7 +202,7 @@ export class Aggregator {
         };
       }),
     );
-    return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+    return results.filter((result) => result.status === "fulfilled").map(({ value }) => value);
   }
 
   private changed(name: string, api: APIService): void {

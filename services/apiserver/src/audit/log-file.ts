@@ -179,11 +179,13 @@ export class LogFile {
     const { path, maxBackups, maxAgeMs } = this.options;
     const extension = extname(path);
     const stem = basename(path, extension);
-    const backups = (await readdir(dirname(path))).flatMap((name) => {
-      const plain = name.endsWith(".gz") ? name.slice(0, -3) : name;
-      const [, time] = BACKUP_TIME.exec(basename(plain, extension)) ?? [];
-      return time && plain === `${stem}-${time}${extension}` ? [{ name, time }] : [];
-    });
+    const backups = (await readdir(dirname(path)))
+      .map((name) => {
+        const plain = name.endsWith(".gz") ? name.slice(0, -3) : name;
+        const [, time] = BACKUP_TIME.exec(basename(plain, extension)) ?? [];
+        return time && plain === `${stem}-${time}${extension}` ? { name, time } : undefined;
+      })
+      .filter((backup) => backup !== undefined);
     const newestFirst = backups.sort((a, b) => (a.time < b.time ? 1 : -1));
     for (const [index, { name, time }] of newestFirst.entries()) {
       const writtenMs = Date.parse(

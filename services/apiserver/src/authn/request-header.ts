@@ -53,7 +53,7 @@ export function proxiedUser(
 
 /** Returns the values of all headers with this name. Upper and lower case don't matter. */
 export const headerValues = (headers: RawHeaders, name: string): string[] =>
-  [...pairs(headers)].flatMap(([header, value]) => (header === name.toLowerCase() ? [value] : []));
+  [...pairs(headers)].filter(([header]) => header === name.toLowerCase()).map(([, value]) => value);
 
 const firstOf = (headers: RawHeaders, names: readonly string[]): string =>
   names.map((name) => headerValues(headers, name)[0] ?? "").find((value) => value !== "") ?? "";

@@ -12,10 +12,13 @@ export function requirements(
   fieldSelector: string | undefined,
 ): { field: string; value: string }[] {
   if (!fieldSelector || fieldSelector.includes("\\")) return [];
-  return fieldSelector.split(",").flatMap((term) => {
-    const [, field, value] = /^([^=!]+)==?([^=]*)$/.exec(term) ?? [];
-    return field !== undefined && value !== undefined ? [{ field, value }] : [];
-  });
+  return fieldSelector
+    .split(",")
+    .map((term) => {
+      const [, field, value] = /^([^=!]+)==?([^=]*)$/.exec(term) ?? [];
+      return field !== undefined && value !== undefined ? { field, value } : undefined;
+    })
+    .filter((term) => term !== undefined);
 }
 
 /**

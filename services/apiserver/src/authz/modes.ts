@@ -35,7 +35,7 @@ export function createAuthorizer(store: EtcdStore, modes: readonly string[]): Au
   if (modes.length === 0) throw new FlagError("at least one authorization-mode must be passed");
   const problem = modesProblem(modes);
   if (problem) throw new FlagError(problem);
-  const chosen = modes.flatMap((mode) => MODES.get(mode)?.(store) ?? []);
+  const chosen = modes.map((mode) => MODES.get(mode)?.(store)).filter((mode) => mode !== undefined);
   const union = unionAuthorizer(chosen);
   return {
     ...union,

@@ -126,10 +126,12 @@ function compileOwnRules(schema: Structural, resource: boolean): RuleNode["rules
 function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
   const rules = compileOwnRules(schema, resource);
   const members = new Map(
-    [...schema.properties].flatMap(([name, property]) => {
-      const node = ruleNodeOf(property, false);
-      return node ? [[name, node] as const] : [];
-    }),
+    [...schema.properties]
+      .map(([name, property]) => {
+        const node = ruleNodeOf(property, false);
+        return node ? ([name, node] as const) : undefined;
+      })
+      .filter((member) => member !== undefined),
   );
   const additional =
     typeof schema.additional === "object" ? ruleNodeOf(schema.additional, false) : undefined;

@@ -122,9 +122,9 @@ function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
 
 function searchParams(query: RestEquivalent["query"]): URLSearchParams {
   const params = Object.entries(query).flatMap(([name, value]): [string, string][] =>
-    (Array.isArray(value) ? value : [value]).flatMap((one) =>
-      one === undefined || one === "" ? [] : [[name, String(one)]],
-    ),
+    (Array.isArray(value) ? value : [value])
+      .filter((one) => one !== undefined && one !== "")
+      .map((one) => [name, String(one)]),
   );
   return new URLSearchParams(params);
 }

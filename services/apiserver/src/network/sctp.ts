@@ -21,8 +21,10 @@ export function withSctpWarning(definition: ResourceDefinition): ResourceDefinit
 }
 
 const warningsFor = ({ spec }: Service): string[] =>
-  (spec?.ports ?? []).flatMap(({ protocol }, index) =>
-    protocol === "SCTP"
-      ? [`spec.ports[${index}].protocol: Flotilla's kube-proxy forwards TCP and UDP, but not SCTP`]
-      : [],
-  );
+  (spec?.ports ?? [])
+    .map(({ protocol }, index) =>
+      protocol === "SCTP"
+        ? `spec.ports[${index}].protocol: Flotilla's kube-proxy forwards TCP and UDP, but not SCTP`
+        : undefined,
+    )
+    .filter((warning) => warning !== undefined);

@@ -120,7 +120,8 @@ export class ServiceAddresses {
     return ready.flatMap(({ spec }) =>
       (spec?.cidrs ?? [])
         .filter((cidr) => getIpFamily(cidr) === family)
-        .flatMap((cidr) => parseCidr(cidr) ?? []),
+        .map((cidr) => parseCidr(cidr))
+        .filter((range) => range !== undefined),
     );
   }
 

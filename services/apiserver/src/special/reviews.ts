@@ -153,10 +153,11 @@ function selectorOf(
   selector: NonNullable<AccessSpec["resourceAttributes"]>["fieldSelector"],
 ): string | undefined {
   if (selector?.rawSelector) return selector.rawSelector;
-  const equalities = (selector?.requirements ?? []).flatMap(
-    ({ key = "", operator, values = [] }) =>
-      operator === "In" && hasLength(values, 1) ? [{ key, value: values[0] }] : [],
-  );
+  const equalities = (selector?.requirements ?? [])
+    .map(({ key = "", operator, values = [] }) =>
+      operator === "In" && hasLength(values, 1) ? { key, value: values[0] } : undefined,
+    )
+    .filter((equality) => equality !== undefined);
   // A comma in a value must not begin another requirement.
   return (
     equalities.map(({ key, value }) => `${key}=${value.replace(/[\\,=]/g, "\\$&")}`).join(",") ||

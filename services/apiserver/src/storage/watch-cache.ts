@@ -129,7 +129,7 @@ export class WatchCache {
   lookUp(lookup: Lookup, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
     const keys = this.indexes.find(lookup).filter((key) => key.startsWith(prefix) && key > after);
-    return keys.flatMap((key) => this.entries.get(key) ?? []);
+    return keys.map((key) => this.entries.get(key)).filter((entry) => entry !== undefined);
   }
 
   private checkReadable(prefix: string): void {

@@ -10,10 +10,12 @@ export async function measureNodes(
   nodes: readonly Stored<Node>[],
 ): Promise<NodeMetrics[]> {
   const usage = await collector.read(nodes.map(({ metadata }) => metadata.name));
-  return nodes.flatMap((node) => {
-    const known = usage.get(node.metadata.name);
-    return known ? [nodeUsage(node, known)] : [];
-  });
+  return nodes
+    .map((node) => {
+      const known = usage.get(node.metadata.name);
+      return known ? nodeUsage(node, known) : undefined;
+    })
+    .filter((metrics) => metrics !== undefined);
 }
 
 /** Omits the pods that aren't running, or haven't been measured yet. */
@@ -22,14 +24,18 @@ export async function measurePods(
   pods: readonly Pod[],
 ): Promise<PodMetrics[]> {
   const running = pods.filter(({ status }) => status?.phase === "Running");
-  const nodes = new Set(running.flatMap(({ spec }) => spec?.nodeName || []));
+  const nodes = new Set(
+    running.map(({ spec }) => spec?.nodeName ?? "").filter((name) => name !== ""),
+  );
   const usage = await collector.read([...nodes]);
   const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
 
-  return running.flatMap((pod) => {
-    const { name, namespace } = pod.metadata;
-    const node = pod.spec?.nodeName ?? "";
-    const known = usage.get(node);
-    return (known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`))) ?? [];
-  });
+  return running
+    .map((pod) => {
+      const { name, namespace } = pod.metadata;
+      const node = pod.spec?.nodeName ?? "";
+      const known = usage.get(node);
+      return known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`));
+    })
+    .filter((metrics) => metrics !== undefined);
 }

@@ -34,9 +34,10 @@ export class OverdueAttachments {
     desired: ReadonlyMap<string, VolumeToAttach>,
   ): VolumeToAttach[] {
     const nowMs = this.clock.monotonic();
-    const pending = attachments.flatMap(({ metadata, status }) =>
-      status?.attached ? [] : (desired.get(metadata.name) ?? []),
-    );
+    const pending = attachments
+      .filter(({ status }) => !status?.attached)
+      .map(({ metadata }) => desired.get(metadata.name))
+      .filter((volume) => volume !== undefined);
     const names = new Set(pending.map(({ name }) => name));
     for (const name of this.since.keys()) if (!names.has(name)) this.since.delete(name);
     return pending.filter(({ name }) => {

@@ -173,7 +173,7 @@ export function planNodeStatuses(
   actions: readonly AttachAction[],
 ): Map<string, string[]> {
   const detaching = new Set(
-    actions.flatMap((action) => (action.kind === "detach" ? [action.attachment] : [])),
+    actions.filter((action) => action.kind === "detach").map(({ attachment }) => attachment),
   );
   const attached = new Map<string, string[]>(view.nodes.map(({ metadata }) => [metadata.name, []]));
   for (const attachment of view.attachments) {

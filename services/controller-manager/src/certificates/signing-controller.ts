@@ -76,7 +76,7 @@ const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
 function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsages: KeyUsage[] } {
   const requested = request.spec?.usages ?? [];
   return {
-    usages: requested.flatMap((name) => USAGE_NAMES[name] ?? []),
+    usages: requested.map((name) => USAGE_NAMES[name]).filter((usage) => usage !== undefined),
     keyUsages: KEY_USAGES.filter((name) => requested.includes(name)),
   };
 }

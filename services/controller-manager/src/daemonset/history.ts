@@ -84,6 +84,7 @@ export function alikeHashes(
   return new Set(
     revisions
       .filter((r) => running.has(getHashLabel(r)) && isAlike(r))
-      .flatMap((r) => getHashLabel(r) ?? []),
+      .map((r) => getHashLabel(r))
+      .filter((hash) => hash !== undefined && hash !== null),
   );
 }

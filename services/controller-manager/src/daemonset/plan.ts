@@ -221,10 +221,14 @@ function withoutReplacement(
   available: (pod: Pod) => boolean,
   desired: number,
 ): Stored<Pod>[] {
-  const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
-  const last = split.flatMap(({ shouldRun, fresh, stale }) =>
-    stale && !fresh && !shouldRun ? [stale] : [],
-  );
+  const serving = split
+    .map(({ fresh, stale }) => stale ?? fresh)
+    .filter((pod) => pod !== undefined)
+    .filter(available);
+  const last = split
+    .filter(({ shouldRun, fresh }) => !fresh && !shouldRun)
+    .map(({ stale }) => stale)
+    .filter((pod) => pod !== undefined);
   return [
     ...last.filter((pod) => !available(pod)),
     ...last.filter(available).slice(0, Math.max(0, serving.length - desired)),
@@ -243,7 +247,7 @@ function statusOf(
   const minReady = set.spec?.minReadySeconds ?? 0;
   // Only the first pod of a node counts. So a node whose old pod still serves, since the new one
   // isn't available yet, counts as ready but not as updated.
-  const first = expected.flatMap(({ pods }) => pods[0] ?? []);
+  const first = expected.map(({ pods }) => pods[0]).filter((pod) => pod !== undefined);
   const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, nowMs)).length;
   return {
     currentNumberScheduled: first.length,

@@ -125,7 +125,9 @@ async function writeOwners(
 ): Promise<void> {
   const live = await liveOf(client, item);
   if (!live) return;
-  const ownerReferences = (live.metadata.ownerReferences ?? []).flatMap((ref) => change(ref) ?? []);
+  const ownerReferences = (live.metadata.ownerReferences ?? [])
+    .map((ref) => change(ref))
+    .filter((ref) => ref !== undefined);
   await patch(client, item, live, { ownerReferences });
 }
 

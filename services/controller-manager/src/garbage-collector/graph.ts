@@ -82,7 +82,9 @@ export class DependencyGraph {
   }
 
   dependents(uid: string): Item[] {
-    return [...(this.byOwner.get(uid) ?? [])].flatMap((d) => this.items.get(d) ?? []);
+    return [...(this.byOwner.get(uid) ?? [])]
+      .map((d) => this.items.get(d))
+      .filter((item) => item !== undefined);
   }
 
   /** Returns the owner to which a reference of `dependent` resolves, if it is known. */

@@ -195,10 +195,12 @@ export function computeUtilization(
   values: ReadonlyMap<string, number>,
   requests: ReadonlyMap<string, number>,
 ): { percent: number; average: number } {
-  const known = [...values].flatMap(([name, value]) => {
-    const request = requests.get(name);
-    return request === undefined ? [] : [{ value, request }];
-  });
+  const known = [...values]
+    .map(([name, value]) => {
+      const request = requests.get(name);
+      return request === undefined ? undefined : { value, request };
+    })
+    .filter((sample) => sample !== undefined);
   const used = known.reduce((sum, { value }) => sum + value, 0);
   const requested = known.reduce((sum, { request }) => sum + request, 0);
   if (requested === 0) throw new Error("no metrics returned matched known pods");

@@ -22,11 +22,12 @@ export class IndexSet {
    * down.
    */
   static parse(text: string | undefined, completions: number): IndexSet {
-    const intervals = (text ?? "").split(",").flatMap((part): Interval[] => {
+    const intervals: Interval[] = [];
+    for (const part of (text ?? "").split(",")) {
       const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
-      if (first === undefined || Number(first) >= completions) return [];
-      return [[Number(first), Math.min(Number(last ?? first), completions - 1)]];
-    });
+      if (first === undefined || Number(first) >= completions) continue;
+      intervals.push([Number(first), Math.min(Number(last ?? first), completions - 1)]);
+    }
     return IndexSet.join(intervals);
   }
 

@@ -64,6 +64,8 @@ export function startOrphanRelease(
   };
   controller.watch(pods, orphan);
   const orphansOf = (job: Stored<Job>) =>
-    listOwned(pods.lister, job.metadata).flatMap((pod) => orphan(pod) ?? []);
+    listOwned(pods.lister, job.metadata)
+      .map((pod) => orphan(pod))
+      .filter((key) => key !== undefined);
   controller.watch(jobs, orphansOf, { on: ["update", "delete"], changed: isFinished });
 }

@@ -94,7 +94,8 @@ export function startProvisioning(
   const unbound = () =>
     claims.lister
       .list()
-      .flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+      .filter(({ spec }) => !spec?.volumeName)
+      .map(({ metadata }) => objectKey(metadata));
   loop.watch(classes, unbound, { on: ["add"] });
   loop.watch(nodes, unbound, { on: ["add"] });
 }

@@ -85,7 +85,11 @@ export function startNamespaceController(
   controller.watch(namespaces, terminating, { debounceMs: DELETION_GRACE_MS });
   controller.watch(
     apiServices,
-    () => namespaces.lister.list().flatMap((each) => terminating(each) ?? []),
+    () =>
+      namespaces.lister
+        .list()
+        .map((each) => terminating(each))
+        .filter((key) => key !== undefined),
     { on: ["update", "delete"], debounceMs: DELETION_GRACE_MS },
   );
 }

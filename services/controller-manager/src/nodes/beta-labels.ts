@@ -16,9 +16,10 @@ const BETA_LABELS: Record<string, string> = {
 export function planBetaLabels({
   metadata: { labels = {} },
 }: Node): Record<string, string> | undefined {
-  const wrong = Object.entries(BETA_LABELS).flatMap(([label, older]): [string, string][] => {
+  const wrong: [string, string][] = [];
+  for (const [label, older] of Object.entries(BETA_LABELS)) {
     const value = labels[label];
-    return value === undefined || value === labels[older] ? [] : [[older, value]];
-  });
+    if (value !== undefined && value !== labels[older]) wrong.push([older, value]);
+  }
   return wrong.length === 0 ? undefined : Object.fromEntries(wrong);
 }

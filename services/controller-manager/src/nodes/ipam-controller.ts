@@ -33,7 +33,7 @@ export function startNodeIpamController(
   const assumed = new Map<string, IpRange[]>();
 
   const allocate = (): IpRange[] | undefined => {
-    const subnets = sets.flatMap((set) => set.allocate() ?? []);
+    const subnets = sets.map((set) => set.allocate()).filter((subnet) => subnet !== undefined);
     if (subnets.length === sets.length) return subnets;
     subnets.forEach(release);
     return undefined;

@@ -60,7 +60,9 @@ export function startPodGarbageCollector(
    * Returns the nodes that have been missing for long enough and don't exist on the server either.
    */
   async function confirmedDeleted(orphaned: Pod[]): Promise<Set<string>> {
-    const names = new Set(orphaned.flatMap((p) => p.spec.nodeName ?? []));
+    const names = new Set(
+      orphaned.map((p) => p.spec.nodeName).filter((name) => name !== undefined && name !== null),
+    );
     for (const name of missing.keys()) if (!names.has(name)) missing.delete(name);
     const deleted = new Set<string>();
     for (const name of names) {

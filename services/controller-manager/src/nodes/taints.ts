@@ -26,10 +26,12 @@ const MANAGED_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
  * not ready by the API server. It stays so until it reports for the first time whether it is ready.
  */
 function desiredNoSchedule(node: Node): string[] {
-  const desired = Object.entries(OF_CONDITION).flatMap(([type, taints]) => {
-    const status = findCondition(node.status?.conditions, type)?.status;
-    return status && taints[status] ? [taints[status]] : [];
-  });
+  const desired = Object.entries(OF_CONDITION)
+    .map(([type, taints]) => {
+      const status = findCondition(node.status?.conditions, type)?.status;
+      return status && taints[status] ? taints[status] : undefined;
+    })
+    .filter((taint) => taint !== undefined);
   const isTainted = (node.spec?.taints ?? []).some(
     ({ key, effect }) => key === NOT_READY && effect === "NoSchedule",
   );

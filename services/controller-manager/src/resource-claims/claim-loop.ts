@@ -49,7 +49,8 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
   async function reserve(claim: ResourceClaim, key: string): Promise<void> {
     const [reserved] = pods.lister
       .byIndex("resourceClaim", key)
-      .flatMap((pod) => withUser(claim, pod) ?? []);
+      .map((pod) => withUser(claim, pod))
+      .filter((user) => user !== undefined);
     if (reserved) await tolerateNotFoundOrConflict(client.updateStatus(ResourceClaims, reserved));
   }
 

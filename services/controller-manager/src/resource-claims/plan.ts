@@ -60,9 +60,9 @@ export function claimFrom({ spec }: ResourceClaimTemplate, pod: Pod, name: strin
 export function listClaimNames({ spec, status }: Pod): string[] {
   const generated = (entry: string) =>
     status?.resourceClaimStatuses?.find(({ name }) => name === entry)?.resourceClaimName;
-  return (spec?.resourceClaims ?? []).flatMap(
-    ({ name, resourceClaimName }) => resourceClaimName ?? generated(name) ?? [],
-  );
+  return (spec?.resourceClaims ?? [])
+    .map(({ name, resourceClaimName }) => resourceClaimName ?? generated(name))
+    .filter((name) => name !== undefined && name !== null);
 }
 
 /**

@@ -47,10 +47,12 @@ export function planStatus(
     );
   const before = quota.status?.used ?? {};
   const missing = new Set(unknown.map(countName));
-  const used = Object.entries(sumUsage(names, usages)).flatMap(([name, sum]) => {
-    const amount = missing.has(name) ? before[name] : sum;
-    return amount === undefined ? [] : [[name, amount]];
-  });
+  const used = Object.entries(sumUsage(names, usages))
+    .map(([name, sum]) => {
+      const amount = missing.has(name) ? before[name] : sum;
+      return amount === undefined ? undefined : [name, amount];
+    })
+    .filter((entry) => entry !== undefined);
   return { hard: { ...hard }, used: Object.fromEntries(used) };
 }
 

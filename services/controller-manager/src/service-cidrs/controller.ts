@@ -112,4 +112,7 @@ function isNeeded(
 }
 
 const rangesOf = (ranges: readonly ServiceCIDR[]) =>
-  ranges.flatMap(({ spec }) => spec?.cidrs ?? []).flatMap((cidr) => parseCidr(cidr) ?? []);
+  ranges
+    .flatMap(({ spec }) => spec?.cidrs ?? [])
+    .map((cidr) => parseCidr(cidr))
+    .filter((range) => range !== undefined);

@@ -87,9 +87,9 @@ export function startServiceLoadBalancerController(
       .list()
       .map((service) => [objectKey(service.metadata), getIngressAddresses(service)] as const);
     return new Set(
-      [...published, ...allocated].flatMap(([owner, addresses]) =>
-        owner === key ? [] : addresses,
-      ),
+      [...published, ...allocated]
+        .filter(([owner]) => owner !== key)
+        .flatMap(([, addresses]) => addresses),
     );
   };
   const enqueueAll = () => {

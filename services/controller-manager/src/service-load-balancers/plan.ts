@@ -94,7 +94,9 @@ export function planLoadBalancer(
  * each of its IP families.
  */
 export const getIngressAddresses = ({ status }: Service): string[] =>
-  (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+  (status?.loadBalancer?.ingress ?? [])
+    .map(({ ip }) => ip)
+    .filter((ip) => ip !== undefined && ip !== null);
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
 function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {

@@ -56,7 +56,9 @@ function signed(
   nowMs: number,
 ): Record<string, string> {
   const others = Object.entries(data).filter(([key]) => !key.startsWith(SIGNATURE));
-  const tokens = secrets.flatMap((secret) => signingToken(secret, nowMs) ?? []);
+  const tokens = secrets
+    .map((secret) => signingToken(secret, nowMs))
+    .filter((token) => token !== undefined);
   const signatures = tokens.map((token) => [
     `${SIGNATURE}${token.id}`,
     detachedSignature(kubeconfig, token),

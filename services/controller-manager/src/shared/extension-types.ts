@@ -32,7 +32,8 @@ export async function discoverExtensionTypes(
   verbs: readonly string[],
 ): Promise<ExtensionTypes> {
   const remote = services
-    .flatMap((service) => (service.spec?.service ? [{ ...service, spec: service.spec }] : []))
+    .map((service) => (service.spec?.service ? { ...service, spec: service.spec } : undefined))
+    .filter((service) => service !== undefined)
     .sort(
       (a, b) =>
         b.spec.versionPriority - a.spec.versionPriority ||

@@ -32,9 +32,9 @@ export function toleratedUntil(
     .map((taint) => {
       const matching = tolerations.filter((one) => toleratesTaint(one, taint));
       if (matching.length === 0) return Number.NEGATIVE_INFINITY;
-      const limits = matching.flatMap(({ tolerationSeconds }) =>
-        tolerationSeconds === undefined ? [] : Number(tolerationSeconds),
-      );
+      const limits = matching
+        .filter(({ tolerationSeconds }) => tolerationSeconds !== undefined)
+        .map(({ tolerationSeconds }) => Number(tolerationSeconds));
       return limits.length === 0
         ? Number.POSITIVE_INFINITY
         : since(taint) + Math.max(0, Math.min(...limits)) * 1000;

@@ -105,7 +105,7 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   }
   plan.phases.push(toDelete.map((pod) => ({ kind: "delete", pod })));
   const deleted = new Set(
-    replicaSteps.flatMap((step) => (step.kind === "delete" ? [step.pod] : [])),
+    replicaSteps.filter((step) => step.kind === "delete").map(({ pod }) => pod),
   );
   plan.phases.push(rollingUpdate(view, replicas, deleted).map((pod) => ({ kind: "delete", pod })));
   return plan;
@@ -148,9 +148,9 @@ function processReplica(
 
   const missing = buildClaims(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
-    const existing = buildClaims(set, pod).flatMap(
-      (claim) => view.claim(claim.metadata.name) ?? [],
-    );
+    const existing = buildClaims(set, pod)
+      .map((claim) => view.claim(claim.metadata.name))
+      .filter((claim) => claim !== undefined);
     const stale = existing.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
     const terminating = existing
@@ -179,19 +179,18 @@ function processReplica(
 }
 
 function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
-  return buildClaims(view.set, pod).flatMap((desired): Step[] => {
+  const steps: Step[] = [];
+  for (const desired of buildClaims(view.set, pod)) {
     const claim = view.claim(desired.metadata.name);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
-    return ownerReferences
-      ? [
-          {
-            kind: "claim-owners",
-            pod,
-            claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } },
-          },
-        ]
-      : [];
-  });
+    if (!ownerReferences) continue;
+    steps.push({
+      kind: "claim-owners",
+      pod,
+      claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } },
+    });
+  }
+  return steps;
 }
 
 /**

@@ -96,12 +96,14 @@ const writesOf = ({ operations }: Recorder) =>
     .sort((a, b) => a - b);
 
 function faultPeriods({ marks }: Recorder): FaultPeriod[] {
-  return marks.flatMap((m, i) => {
-    if (!m.what.startsWith("→ ")) return [];
-    const name = m.what.slice(2);
-    const end = marks.slice(i).find((x) => x.what === `← ${name}`);
-    return end ? [{ name, fromMs: m.atMs, toMs: end.atMs }] : [];
-  });
+  return marks
+    .map((m, i) => {
+      if (!m.what.startsWith("→ ")) return undefined;
+      const name = m.what.slice(2);
+      const end = marks.slice(i).find((x) => x.what === `← ${name}`);
+      return end ? { name, fromMs: m.atMs, toMs: end.atMs } : undefined;
+    })
+    .filter((span) => span !== undefined);
 }
 
 function longestGap(times: readonly number[], fromMs: number, toMs: number): number {

@@ -17,14 +17,18 @@ export interface Candidate {
  * pools offer none.
  */
 export function candidatesForCount(pools: readonly Pool[], option: Option): Candidate[] {
-  const devices = pools.flatMap((pool) => (pool.complete && pool.valid ? pool.devices : []));
-  return devices.flatMap((pooled): Candidate[] => {
+  const devices = pools
+    .filter((pool) => pool.complete && pool.valid)
+    .flatMap((pool) => pool.devices);
+  const found: Candidate[] = [];
+  for (const pooled of devices) {
     try {
-      return selectsDevice(option, pooled) && toleratesDevice(option, pooled) ? [{ pooled }] : [];
+      if (selectsDevice(option, pooled) && toleratesDevice(option, pooled)) found.push({ pooled });
     } catch (error) {
-      return [{ pooled, error: error as Error }];
+      found.push({ pooled, error: error as Error });
     }
-  });
+  }
+  return found;
 }
 
 /**

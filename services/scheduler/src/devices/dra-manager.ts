@@ -139,7 +139,9 @@ export class DraManager {
     const unobserved = this.unobserved(new Set(claims.map(({ metadata }) => metadata.uid)));
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));
     const usage = new DeviceUsage(pools, [
-      ...others.flatMap((claim) => this.allocationOf(claim) ?? []),
+      ...others
+        .map((claim) => this.allocationOf(claim))
+        .filter((allocation) => allocation !== undefined && allocation !== null),
       ...unobserved,
     ]);
     return {

@@ -119,12 +119,16 @@ const hasBindingConditions = ({ devices }: Pool): boolean =>
  * come last.
  */
 export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
-  const accessible = pools.flatMap((pool) => {
+  const accessible: Pool[] = [];
+  for (const pool of pools) {
     const devices = pool.devices.filter((device) => isAccessibleFrom(device, node));
-    return devices.length === 0
-      ? []
-      : [{ ...pool, devices, valid: pool.valid && areDistinct(devices.map(({ id }) => id)) }];
-  });
+    if (devices.length === 0) continue;
+    accessible.push({
+      ...pool,
+      devices,
+      valid: pool.valid && areDistinct(devices.map(({ id }) => id)),
+    });
+  }
   return accessible.sort(
     (a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)),
   );

@@ -20,12 +20,13 @@ import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from
  * its template yet. Claims that the pod's status lists without a name aren't needed.
  */
 function claimNames({ spec, status }: Pod): (string | undefined)[] {
-  return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => {
+  const names: (string | undefined)[] = [];
+  for (const { name, resourceClaimName } of spec?.resourceClaims ?? []) {
     const generated = status?.resourceClaimStatuses?.find((one) => one.name === name);
-    return generated && !generated.resourceClaimName
-      ? []
-      : [resourceClaimName ?? generated?.resourceClaimName];
-  });
+    if (generated && !generated.resourceClaimName) continue;
+    names.push(resourceClaimName ?? generated?.resourceClaimName);
+  }
+  return names;
 }
 
 /**

@@ -13,7 +13,9 @@ export const imageLocality: Plugin = {
   retryOn: [],
   begin({ pod, snapshot }) {
     const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
-    const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
+    const mounted = (pod.spec.volumes ?? [])
+      .map(({ image }) => image?.reference)
+      .filter((reference) => reference !== undefined && reference !== null);
     const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
     const present = uses
       .map((image) => ({ image, nodes: snapshot.nodesWithImage(image) }))

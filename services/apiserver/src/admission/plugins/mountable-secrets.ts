@@ -39,9 +39,9 @@ const lists = (references: readonly { name?: string }[] = [], secret = ""): bool
 
 /** As in upstream, Secrets in projected volumes don't count. */
 const usesAtStart = ({ volumes = [], initContainers, containers }: PodSpec): Use[] => [
-  ...volumes.flatMap(({ secret }) =>
-    secret ? { location: "volume with", secret: secret.secretName } : [],
-  ),
+  ...volumes
+    .filter(({ secret }) => secret)
+    .map(({ secret }) => ({ location: "volume with", secret: secret?.secretName })),
   ...usesIn("init container", initContainers),
   ...usesIn("container", containers),
 ];

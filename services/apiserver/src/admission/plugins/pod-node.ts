@@ -102,13 +102,17 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
       const insufficient = [
         ["cpu", quantityMilliValue] as const,
         ["memory", quantityValue] as const,
-      ].flatMap(([name, amount]) => {
-        const requested = amount(requests[name]);
-        const allocatable = amount(status?.allocatable?.[name]);
-        return requested > allocatable
-          ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`]
-          : [];
-      });
+      ]
+        .map(([name, amount]) => ({
+          name,
+          requested: amount(requests[name]),
+          allocatable: amount(status?.allocatable?.[name]),
+        }))
+        .filter(({ requested, allocatable }) => requested > allocatable)
+        .map(
+          ({ name, requested, allocatable }) =>
+            `${name}, requested: ${requested}, allocatable: ${allocatable}`,
+        );
       if (insufficient.length > 0) {
         reject(
           `node didn't have enough allocatable resources: ${insufficient.join("; ")}`,

@@ -13,9 +13,10 @@ export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionP
     if (!nodeName) return;
     if (!cachedObject(store, "nodes", "", nodeName)) await store.waitUntilFresh();
     const labels = cachedObject(store, "nodes", "", nodeName)?.metadata.labels ?? {};
-    const known = TOPOLOGY.flatMap((name) =>
-      labels[name] === undefined ? [] : [[name, labels[name]]],
-    );
+    const known = TOPOLOGY.filter((name) => labels[name] !== undefined).map((name) => [
+      name,
+      labels[name],
+    ]);
     if (known.length > 0) {
       object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(known) };
     }

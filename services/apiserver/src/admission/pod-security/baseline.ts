@@ -75,9 +75,9 @@ export const BASELINE: Check[] = [
 
       const types = sortUnique([
         ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
-        ...containers.flatMap(
-          ({ securityContext }) => securityContext?.appArmorProfile?.type ?? [],
-        ),
+        ...containers
+          .map(({ securityContext }) => securityContext?.appArmorProfile?.type)
+          .filter((type) => type !== undefined && type !== null),
       ]);
       const values = [...types, ...sortUnique(annotations)];
       if (values.length === 0) return undefined;
@@ -147,7 +147,9 @@ export const BASELINE: Check[] = [
       if (bad.length === 0) return undefined;
       const ports = sortUnique(
         bad.flatMap((container) =>
-          (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : [])),
+          (container.ports ?? [])
+            .filter(({ hostPort }) => hostPort)
+            .map(({ hostPort }) => String(hostPort)),
         ),
       );
       return {
@@ -242,7 +244,9 @@ export const BASELINE: Check[] = [
       if (!who) return undefined;
       const values = sortUnique([
         ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
-        ...containers.flatMap(({ securityContext }) => securityContext?.seccompProfile?.type ?? []),
+        ...containers
+          .map(({ securityContext }) => securityContext?.seccompProfile?.type)
+          .filter((type) => type !== undefined && type !== null),
       ]);
       return {
         reason: "seccompProfile",

@@ -87,7 +87,11 @@ export const hasUserNamespace = ({ hostUsers }: PodSpec, minor: number): boolean
 export function unmaskedProc(spec: PodSpec): Finding | undefined {
   const bad = containersWhere(spec, (context) => (context?.procMount ?? "Default") !== "Default");
   if (bad.length === 0) return undefined;
-  const values = sortUnique(bad.flatMap(({ securityContext }) => securityContext?.procMount ?? []));
+  const values = sortUnique(
+    bad
+      .map(({ securityContext }) => securityContext?.procMount)
+      .filter((mount) => mount !== undefined && mount !== null),
+  );
   return {
     reason: "procMount",
     detail: `${naming(bad)} must not set securityContext.procMount to ${quoteNames(values)}`,

@@ -148,7 +148,9 @@ export const RESTRICTED: Check[] = [
       if (who) {
         const values = sortUnique([
           ...(pod && bad(pod) ? [pod.type] : []),
-          ...containers.flatMap((c) => c.securityContext?.seccompProfile?.type ?? []),
+          ...containers
+            .map((c) => c.securityContext?.seccompProfile?.type)
+            .filter((type) => type !== undefined && type !== null),
         ]);
         return {
           reason,

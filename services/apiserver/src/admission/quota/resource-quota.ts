@@ -170,7 +170,9 @@ function chargesOf(
       return {
         quota,
         delta: Object.fromEntries(
-          names.flatMap((n) => (delta[n] === undefined ? [] : [[n, delta[n]]])),
+          names
+            .map((n) => (delta[n] === undefined ? undefined : [n, delta[n]]))
+            .filter((entry) => entry !== undefined),
         ),
       };
     })

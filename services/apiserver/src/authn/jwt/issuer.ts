@@ -136,7 +136,10 @@ export class Issuer {
     const { keys = [] } = (await this.getJson(String(jwks_uri), certificateAuthority)) as {
       keys?: JsonWebKey[];
     };
-    this.keys = keys.filter(({ use = "sig" }) => use === "sig").flatMap((jwk) => keyOf(jwk) ?? []);
+    this.keys = keys
+      .filter(({ use = "sig" }) => use === "sig")
+      .map((jwk) => keyOf(jwk))
+      .filter((key) => key !== undefined);
   }
 }
 

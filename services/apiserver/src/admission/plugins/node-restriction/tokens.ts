@@ -67,9 +67,9 @@ function checkAudience(
 function audiencesOf(store: CacheReader, namespace: string, { metadata, spec }: Pod): string[] {
   return (spec?.volumes ?? []).flatMap(
     ({ name, projected, csi, ephemeral, persistentVolumeClaim }) => {
-      const tokens = (projected?.sources ?? []).flatMap(
-        ({ serviceAccountToken }) => serviceAccountToken ?? [],
-      );
+      const tokens = (projected?.sources ?? [])
+        .map(({ serviceAccountToken }) => serviceAccountToken)
+        .filter((token) => token !== undefined && token !== null);
       const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
       const driver =
         csi?.driver ?? (claim === undefined ? undefined : driverOf(store, namespace, claim));
