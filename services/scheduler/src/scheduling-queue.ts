@@ -200,7 +200,7 @@ export class SchedulingQueue {
    * plugins is registered for.
    */
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
-    const entry = this.recordFailure(pod, false);
+    const entry = this.recordFailure(pod, { errored: false });
     if (!entry) return;
     const names = plugins.size > 0 ? [...plugins] : [NO_PLUGIN];
     this.move(entry, { at: "unschedulable", sinceMs: this.clock.monotonic(), plugins: names });
@@ -225,7 +225,7 @@ export class SchedulingQueue {
 
   /** Requeues an in-flight pod with backoff after an error, such as a failed bind. */
   retry(pod: Pod): void {
-    const entry = this.recordFailure(pod, true);
+    const entry = this.recordFailure(pod, { errored: true });
     if (entry) this.move(entry, { at: "backoff", untilMs: entry.untilMs });
   }
 
@@ -271,7 +271,7 @@ export class SchedulingQueue {
     return plugin === NO_PLUGIN || this.interested(plugin, event);
   }
 
-  private recordFailure(pod: Pod, errored: boolean): Entry | undefined {
+  private recordFailure(pod: Pod, { errored }: { errored: boolean }): Entry | undefined {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (entry?.state.at !== "inFlight") return undefined; // deleted or bound meanwhile

@@ -66,7 +66,7 @@ interface RuleNode {
  * none gets past it unchecked.
  */
 export function compileRules(schema: Structural): RuleCheck | undefined {
-  const root = ruleNodeOf(schema, true);
+  const root = ruleNodeOf(schema, { resource: true });
   if (!root) return undefined;
   return (obj, old, errors, warn) => {
     const run = new Run(errors, "object", newBudget());
@@ -88,7 +88,7 @@ export function checkDefault(
   budget: Budget = newBudget(),
 ): void {
   if (budget.left < 0) return;
-  const node = ruleNodeOf(schema, schema.embedded);
+  const node = ruleNodeOf(schema, { resource: schema.embedded });
   if (!node) return;
   const { defaultValue } = schema;
   const known = errors.list.length;
@@ -123,19 +123,21 @@ function compileOwnRules(schema: Structural, resource: boolean): RuleNode["rules
   return rules;
 }
 
-function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
+function ruleNodeOf(schema: Structural, { resource }: { resource: boolean }): RuleNode | undefined {
   const rules = compileOwnRules(schema, resource);
   const members = new Map(
     [...schema.properties]
       .map(([name, property]) => {
-        const node = ruleNodeOf(property, false);
+        const node = ruleNodeOf(property, { resource: false });
         return node ? ([name, node] as const) : undefined;
       })
       .filter((member) => member !== undefined),
   );
   const additional =
-    typeof schema.additional === "object" ? ruleNodeOf(schema.additional, false) : undefined;
-  const items = schema.items && ruleNodeOf(schema.items, false);
+    typeof schema.additional === "object"
+      ? ruleNodeOf(schema.additional, { resource: false })
+      : undefined;
+  const items = schema.items && ruleNodeOf(schema.items, { resource: false });
   if (rules.length === 0 && members.size === 0 && !additional && !items) return undefined;
   return { schema, rules, members, additional, items };
 }

@@ -132,7 +132,7 @@ function review(
     call.warnings.push(...warnings);
     checkIdentity(def, object, { namespace: call.info.namespace });
     removeSystemFields(object.metadata);
-    dedupOwners(object, call.warnings, false);
+    dedupOwners(object, call.warnings, { afterAdmission: false });
     trackManagedFields(def, object, undefined, { manager: options.manager, nowMs: call.nowMs });
     await admitUnstored(
       ctx,

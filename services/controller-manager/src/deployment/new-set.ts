@@ -15,7 +15,7 @@ const MAX_NAME_LENGTH = 253;
  * Updates the annotations of the new ReplicaSet. If there is none and `create` is true, it is
  * created.
  */
-export function ensureNewSet(rollout: Rollout, create: boolean): void {
+export function ensureNewSet(rollout: Rollout, { create }: { create: boolean }): void {
   const { deployment } = rollout;
   const latest = [...rollout.oldSets].sort(byRevision).at(-1);
   const revision = (latest ? getRevision(latest) : 0n) + 1n;

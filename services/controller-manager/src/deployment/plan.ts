@@ -51,16 +51,18 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
   let tracksProgress = false;
 
   if (paused || rollout.isScaling()) {
-    ensureNewSet(rollout, false);
+    ensureNewSet(rollout, { create: false });
     scaleStep(rollout);
     if (paused) cleanUpHistory(rollout);
   } else if (rollout.isRolling) {
-    ensureNewSet(rollout, true);
+    ensureNewSet(rollout, { create: true });
     rollingStep(rollout);
     tracksProgress = true;
   } else {
-    ensureNewSet(rollout, false);
-    recreateStep(rollout, view.oldPodsRunning(rollout.newSet), () => ensureNewSet(rollout, true));
+    ensureNewSet(rollout, { create: false });
+    recreateStep(rollout, view.oldPodsRunning(rollout.newSet), () =>
+      ensureNewSet(rollout, { create: true }),
+    );
     tracksProgress = true;
   }
 

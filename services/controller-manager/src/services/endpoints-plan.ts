@@ -67,7 +67,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
 
   for (const pod of pods) {
     const ip = family && getPodAddress(pod, family);
-    if (!ip || !hasAddress(pod, publishAll)) continue;
+    if (!ip || !hasAddress(pod, { includeTerminating: publishAll })) continue;
     const ports = podPorts(service, pod).map(({ name, ...port }) => ({
       ...(name ? { name } : {}),
       ...port,

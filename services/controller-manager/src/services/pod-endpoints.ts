@@ -12,7 +12,10 @@ export interface PortView {
  * Whether clients may get the pod's address. Terminating pods are only included if the caller marks
  * them as such.
  */
-export function hasAddress(pod: Pod, includeTerminating: boolean): boolean {
+export function hasAddress(
+  pod: Pod,
+  { includeTerminating }: { includeTerminating: boolean },
+): boolean {
   if (isPodTerminal(pod) || !pod.status?.podIP) return false;
   return includeTerminating || pod.metadata.deletionTimestamp === undefined;
 }

@@ -38,7 +38,9 @@ export function strandedPods(
   nodeOf: (name: string) => Node | undefined,
 ): Pod[] {
   if (service.spec?.publishNotReadyAddresses) return [];
-  return pods.filter((pod) => hasAddress(pod, true) && !nodeOf(pod.spec?.nodeName ?? ""));
+  return pods.filter(
+    (pod) => hasAddress(pod, { includeTerminating: true }) && !nodeOf(pod.spec?.nodeName ?? ""),
+  );
 }
 
 /**
@@ -53,7 +55,7 @@ export function groupsOfService(
     const groups = new Map<string, EndpointGroup>();
     for (const pod of pods) {
       const ip = getPodAddress(pod, addressType);
-      if (!ip || !hasAddress(pod, true)) continue;
+      if (!ip || !hasAddress(pod, { includeTerminating: true })) continue;
       const ports = podPorts(service, pod);
       const key = JSON.stringify(ports);
       const group = groups.get(key) ?? { addressType, ports, endpoints: [] };

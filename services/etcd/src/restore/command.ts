@@ -164,7 +164,7 @@ async function restore(
   const stateMachine =
     f["experimental-format"] === "jsonl"
       ? importKeyLines(data, MIN_TTL_SECONDS)
-      : importDatabase(databaseIn(data, f["skip-hash-check"]), MIN_TTL_SECONDS);
+      : importDatabase(databaseIn(data, { skipHashCheck: f["skip-hash-check"] }), MIN_TTL_SECONDS);
 
   const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);

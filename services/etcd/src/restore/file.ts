@@ -8,7 +8,7 @@ const ALIGN_BYTES = 512;
  * Returns the database from a file that `etcdctl snapshot save` has written.
  * @throws Error with etcdctl's message if the checksum is missing or wrong
  */
-export function databaseIn(file: Buffer, skipHashCheck: boolean): Buffer {
+export function databaseIn(file: Buffer, { skipHashCheck }: { skipHashCheck: boolean }): Buffer {
   if (file.length % ALIGN_BYTES !== SUM_BYTES) {
     if (skipHashCheck) return file;
     throw new Error("snapshot missing hash but --skip-hash-check=false");

@@ -28,7 +28,7 @@ const CRC32C = Uint32Array.from({ length: 256 }, (_, byte) => {
  * @throws Error if it isn't a valid database
  */
 export function snapshotStatus(file: Buffer): SnapshotStatus {
-  const database = databaseIn(file, true);
+  const database = databaseIn(file, { skipHashCheck: true });
   const db = new BoltReader(database);
   let crc = ~0;
   const hash = (bytes: Buffer) => {

@@ -61,7 +61,11 @@ export function serviceAccount({
     );
   };
 
-  const checkAccount = async (attributes: AdmissionAttributes, pod: Pod, ephemeral: boolean) => {
+  const checkAccount = async (
+    attributes: AdmissionAttributes,
+    pod: Pod,
+    { ephemeral }: { ephemeral: boolean },
+  ) => {
     const name = pod.spec?.serviceAccountName;
     if (!name) {
       throw forbiddenError(
@@ -70,7 +74,7 @@ export function serviceAccount({
         `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`,
       );
     }
-    checkSecrets(attributes, pod, await accountOf(attributes, pod, name), ephemeral);
+    checkSecrets(attributes, pod, await accountOf(attributes, pod, name), { ephemeral });
   };
 
   return {
@@ -92,7 +96,7 @@ export function serviceAccount({
       if ((pod.spec.imagePullSecrets ?? []).length === 0 && account.imagePullSecrets?.length) {
         pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }));
       }
-      checkSecrets(attributes, pod, account, false);
+      checkSecrets(attributes, pod, account, { ephemeral: false });
     },
     validate(attributes, object) {
       const { definition, operation, subresource } = attributes;
@@ -100,13 +104,13 @@ export function serviceAccount({
 
       const pod = object as Pod;
       if (operation === "UPDATE" && subresource === "ephemeralcontainers") {
-        return checkAccount(attributes, pod, true);
+        return checkAccount(attributes, pod, { ephemeral: true });
       }
       if (operation !== "CREATE" || subresource !== "") return;
 
       // A webhook may have changed the pod after `mutate` ran.
       return pod.metadata.annotations?.[MIRROR] === undefined
-        ? checkAccount(attributes, pod, false)
+        ? checkAccount(attributes, pod, { ephemeral: false })
         : checkMirror(attributes, pod);
     },
   };
@@ -116,7 +120,7 @@ function checkSecrets(
   attributes: AdmissionAttributes,
   pod: Pod,
   account: ServiceAccount,
-  ephemeral: boolean,
+  { ephemeral }: { ephemeral: boolean },
 ): void {
   const problem = unlistedSecret(account, pod.spec, ephemeral);
   if (problem) throw forbiddenError(attributes, pod, problem);

@@ -133,7 +133,7 @@ async function createOnce(
     reservation,
   });
 
-  dedupOwners(object, call.warnings, false);
+  dedupOwners(object, call.warnings, { afterAdmission: false });
   applyDefaults(def, object);
   await pace();
 
@@ -149,7 +149,7 @@ async function createOnce(
   await ctx.admission.mutate(attributes, object, undefined);
   await pace();
 
-  dedupOwners(object, call.warnings, true);
+  dedupOwners(object, call.warnings, { afterAdmission: true });
   const validate = () => prepareAndValidate(ctx, def, { object }, context);
   const draft = await runValidation(ctx, def, object, undefined, attributes, validate);
   await pace();

@@ -19,7 +19,7 @@ for (const [what, ownerReferences, left, warned] of cases) {
   test(what, () => {
     const object = { metadata: ownerReferences ? { ownerReferences } : {} } as KubeObject;
     const warnings: string[] = [];
-    dedupOwners(object, warnings, false);
+    dedupOwners(object, warnings, { afterAdmission: false });
     assert.equal(object.metadata.ownerReferences?.length ?? 0, left);
     assert.deepEqual(
       warnings.map((text) => /observed: (.*)$/.exec(text)?.[1]),

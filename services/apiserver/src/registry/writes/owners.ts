@@ -1,7 +1,11 @@
 import type { KubeObject } from "@flotilla/api";
 
 /** Removes duplicate owner references and warns the client about them, as upstream since 1.20. */
-export function dedupOwners(object: KubeObject, warnings: string[], afterAdmission: boolean): void {
+export function dedupOwners(
+  object: KubeObject,
+  warnings: string[],
+  { afterAdmission }: { afterAdmission: boolean },
+): void {
   const owners = object.metadata?.ownerReferences;
   if (owners === undefined || owners.length < 2) return;
   const repeated = new Set<string>();

@@ -72,7 +72,7 @@ export async function update(
     checkIdentity(def, decoded.object, { namespace, name });
     // Upstream removes duplicate owners from the body of a PUT immediately, but from the result of
     // a patch only after admission.
-    dedupOwners(decoded.object, warnings, false);
+    dedupOwners(decoded.object, warnings, { afterAdmission: false });
     return decoded.object;
   };
 
@@ -188,7 +188,7 @@ async function attemptUpdate(
     object.metadata.managedFields = old.metadata.managedFields;
   }
 
-  dedupOwners(object, call.warnings, true);
+  dedupOwners(object, call.warnings, { afterAdmission: true });
   const validate = () => prepareAndValidate(ctx, def, { object, old, subresource }, context);
   if (subresource !== "") call.warnings.push(...(await validate()));
   const draft =

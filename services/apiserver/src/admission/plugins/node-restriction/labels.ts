@@ -31,7 +31,7 @@ const ROLE_DOMAIN = "node-role.kubernetes.io";
 export function forbiddenLabels(
   now: Record<string, string> = {},
   before: Record<string, string> = {},
-  registering: boolean,
+  { registering }: { registering: boolean },
 ): string[] {
   const changed = Object.keys({ ...now, ...before }).filter(
     (label) => now[label] !== before[label],

@@ -95,7 +95,7 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
   const source = (object as Node).spec?.configSource;
   if (operation === "CREATE") {
     if (source) reject(`${who} is not allowed to create pods with a non-nil configSource`);
-    const labels = forbiddenLabels(object?.metadata.labels, undefined, true);
+    const labels = forbiddenLabels(object?.metadata.labels, undefined, { registering: true });
     if (labels.length > 0) {
       reject(`${who} is not allowed to set the following labels: ${labels.join(", ")}`);
     }
@@ -115,7 +115,9 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
     reject(`${who} is not allowed to modify ownerReferences`);
   }
 
-  const labels = forbiddenLabels(object?.metadata.labels, old?.metadata.labels, false);
+  const labels = forbiddenLabels(object?.metadata.labels, old?.metadata.labels, {
+    registering: false,
+  });
   if (labels.length > 0) reject(`is not allowed to modify labels: ${labels.join(", ")}`);
 }
 
