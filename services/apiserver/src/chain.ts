@@ -19,7 +19,7 @@ export interface ChainDeps {
   authenticator: Authenticator;
   authorizer: Authorizer;
   limits: Limits;
-  /** Undefined if auditing is disabled. */
+  /** Records audit events. Undefined if auditing is disabled. */
   audit: Audit | undefined;
   ctx: ServerContext;
   special: SpecialOperations;
@@ -45,14 +45,15 @@ const authenticate: Filter = async (deps, call, next) => {
 };
 
 /**
- * Tracing comes after authentication, because only some users may choose the trace of a request.
+ * Traces the request. Tracing comes after authentication, because only some users may choose the
+ * trace of a request.
  */
 const withTracing: Filter = ({ ctx }, call, next) =>
   ctx.tracer ? traceRequest(ctx.tracer, call, next) : next(call);
 
 /**
- * Audit comes before impersonation, so that its events name both the caller and the user that the
- * caller impersonates.
+ * Audits the request. Audit comes before impersonation, so that its events name both the caller and
+ * the user that the caller impersonates.
  */
 const withAudit: Filter = (deps, call, next) =>
   deps.audit ? deps.audit.run(call, next) : next(call);

@@ -55,7 +55,7 @@ export interface Config {
   authorizationModes: string[];
   enableAdmission: string[];
   disableAdmission: string[];
-  /** Undefined without --admission-control-config-file. */
+  /** Settings of admission plugins. Undefined without --admission-control-config-file. */
   pluginSettings: PluginSettings | undefined;
   /** The service CIDRs: one, or one per IP family. Services get the first family by default. */
   serviceCidrs: IpRange[];
@@ -194,7 +194,10 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
 
 type ParsedFlags = Flags<typeof FLAGS>;
 
-/** @param addresses those by which other hosts and pods reach this server */
+/**
+ * Returns the server's TLS configuration.
+ * @param addresses those by which other hosts and pods reach this server
+ */
 async function tlsOf(
   deps: BaseDeps,
   flags: ParsedFlags,

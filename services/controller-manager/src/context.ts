@@ -17,7 +17,7 @@ import { RETRIES } from "./retries.ts";
 export interface LoopDeps extends ReconcilerDeps {
   /** Aborts when the manager stops or loses its lease. */
   signal: AbortSignal;
-  /** Undefined if tracing is off. */
+  /** Records spans. Undefined if tracing is off. */
   tracer?: Tracer | undefined;
   /** Called with every new reconciler, to include it in the controller's health check. */
   started?(reconciler: Reconciler): void;

@@ -286,7 +286,10 @@ function positive(flag: string, valueMs: number): number {
   return valueMs;
 }
 
-/** @throws FlagError unless there is at most one CIDR of each IP family */
+/**
+ * Validates and returns the CIDRs of a flag.
+ * @throws FlagError unless there is at most one CIDR of each IP family
+ */
 function validateCidrs(flag: string, cidrs: string[]): string[] {
   const wrong = cidrs.find((cidr) => !parseCidr(cidr));
   if (wrong !== undefined) throw new FlagError(`--${flag}: invalid CIDR address: ${wrong}`);
@@ -299,6 +302,7 @@ function validateCidrs(flag: string, cidrs: string[]): string[] {
 }
 
 /**
+ * Returns the size of node CIDR masks for each IP family.
  * @throws FlagError with upstream's message if the size for one IP family is given to a dual-stack
  *   cluster
  */

@@ -100,7 +100,10 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
   };
 }
 
-/** @throws FlagError */
+/**
+ * Validates and returns the value of --bcrypt-cost.
+ * @throws FlagError
+ */
 function costOf(cost: number): number {
   if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST) {
     throw new FlagError(
@@ -164,7 +167,7 @@ function compactionOf(mode: string, retention: string): EtcdConfig["compaction"]
 }
 
 /**
- * Returns undefined if tracing is off.
+ * Reads the tracing settings from the flags. Returns undefined if tracing is off.
  * @throws FlagError
  */
 export function getTracing(f: Flags<typeof FLAGS>): TracingSettings | undefined {

@@ -16,7 +16,7 @@ import { FLAGS } from "./options.ts";
 export type EtcdFlags = Partial<Flags<typeof FLAGS>>;
 
 export interface EtcdOptions {
-  /** By default nothing is logged. */
+  /** The server's logger. By default nothing is logged. */
   readonly log?: Logger;
   /**
    * Called on a fatal error, such as a disk failure. By default it becomes an uncaught exception.

@@ -3,7 +3,7 @@ import type { Conf, NodeId } from "@flotilla/raft";
 
 export interface Member {
   readonly id: NodeId;
-  /** Empty until the member has started and published its name. */
+  /** The member's name. It is empty until the member has started and published it. */
   readonly name: string;
   readonly peerURLs: readonly string[];
   readonly clientURLs: readonly string[];

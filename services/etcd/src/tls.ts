@@ -23,7 +23,10 @@ export class Certificates {
   private stamp: string;
   private loaded: SecureContextOptions;
 
-  /** @throws Error if the files cannot be read or the key doesn't match the certificate */
+  /**
+   * Loads the TLS files.
+   * @throws Error if the files cannot be read or the key doesn't match the certificate
+   */
   constructor(files: TlsFiles, log: Logger) {
     this.files = files;
     this.log = log;

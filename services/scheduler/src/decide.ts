@@ -100,8 +100,8 @@ interface CycleState {
 }
 
 /**
- * A nominated pod may arrive or not. So if there are any, a node must pass the filters twice: with
- * these pods, and without them.
+ * Starts the plugins for a scheduling cycle. A nominated pod may arrive or not. So if there are
+ * any, a node must pass the filters twice: with these pods, and without them.
  */
 function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const begin = (view: Cycle) =>

@@ -18,7 +18,7 @@ const ATTEMPT_SECONDS = exponentialBuckets(0.001, 2, 15);
 /** From this number of attempts on, pods share one label value. */
 const MAX_ATTEMPTS = 15;
 
-/** The metrics have the same names, labels and buckets as upstream's. */
+/** Creates the scheduler's metrics, with upstream's names, labels and buckets. */
 export function createMetrics(pending: () => Record<string, number>): SchedulerMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);

@@ -18,7 +18,7 @@ export interface OutcomeDeps {
   recorder: EventRecorder;
   clock: Clock;
   log: Logger;
-  /** Undefined if tracing is off. */
+  /** Records spans. Undefined if tracing is off. */
   tracer?: Tracer | undefined;
 }
 

@@ -156,6 +156,7 @@ export class Scheduler {
   }
 
   /**
+   * Makes one attempt to schedule a pod.
    * @param startedMs when the pod was popped
    * @param extenderPlugin the extenders' responses for this pod, if they have been called
    */
@@ -302,8 +303,8 @@ export class Scheduler {
   }
 
   /**
-   * The writes of the failed attempt must complete first, or they could overwrite what the next
-   * attempt writes.
+   * Allows a pod to be retried before its backoff ends. The writes of the failed attempt must
+   * complete first, or they could overwrite what the next attempt writes.
    */
   private async allowEarlyAfter(pod: Pod, writes: (Promise<void> | undefined)[]): Promise<void> {
     await Promise.all(writes);

@@ -39,8 +39,8 @@ type QueueState =
 interface Entry {
   pod: Pod;
   /**
-   * Increases with each new pod and each failure, so that a pod that always fails can't starve the
-   * others.
+   * The pod's position among those of the same priority. Increases with each new pod and each
+   * failure, so that a pod that always fails can't starve the others.
    */
   order: number;
   state: QueueState;

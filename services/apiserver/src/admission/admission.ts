@@ -78,7 +78,7 @@ export const tracedAdmission = (tracer: Tracer, { mutate, validate }: Admission)
   validate: (...args) => tracer.child("Validating admission", {}, () => validate(...args)),
 });
 
-/** A webhook or policy can't move an object into another namespace. */
+/** Checks that no webhook or policy has moved the object into another namespace. */
 function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {
   if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace) {
     throw apiError(

@@ -3,7 +3,9 @@ import { aggregate } from "../request/errors.ts";
 import type { AdmissionPlugin } from "./plugin.ts";
 import { type AdmissionDeps, PLUGINS } from "./plugins/index.ts";
 
-/** Upstream does this outside of admission, so it cannot be enabled or disabled by flag. */
+/**
+ * Plugins that no flag enables or disables, because upstream does their work outside of admission.
+ */
 const ALWAYS_ENABLED = new Set(["RBACEscalation"]);
 /**
  * An upstream plugin for a kind that this server does not serve. Enabling or disabling it is a

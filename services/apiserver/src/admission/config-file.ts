@@ -14,8 +14,8 @@ const text = { type: "string" };
 const texts = { ...list(text), default: [] };
 
 /**
- * Only PodSecurity is configurable. Settings for other plugins are rejected rather than silently
- * ignored.
+ * The schema of a plugin's entry in the file. Only PodSecurity is configurable. Settings for other
+ * plugins are rejected rather than silently ignored.
  */
 const plugin = object(
   {

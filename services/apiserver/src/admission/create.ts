@@ -20,7 +20,7 @@ export interface AdmissionComponents {
 
 /** The settings of admission that come from flags. */
 export interface AdmissionConfig extends Pick<AdmissionDeps, "tolerations"> {
-  /** From the file of --admission-control-config-file. */
+  /** Plugin settings from the file of --admission-control-config-file. */
   pluginSettings: PluginSettings | undefined;
   enableAdmission: readonly string[];
   disableAdmission: readonly string[];

@@ -36,7 +36,7 @@ export interface AdmissionAttributes {
   readonly reservation: Reservation;
   /** Audit annotations, with keys such as "pod-security.kubernetes.io/enforce-policy". */
   readonly annotations: Record<string, string>;
-  /** Webhooks add their time to it. */
+  /** The request's statistics, to which webhooks add their time. */
   readonly stats?: RequestStats | undefined;
   /** Tracks which plugins must be reinvoked. Only set during the mutating phase. */
   readonly rounds?: MutationRounds;

@@ -5,7 +5,10 @@
 export class Reservation {
   private undo: (() => Promise<unknown>)[] = [];
 
-  /** @param undo releases the reserved resource */
+  /**
+   * Adds a resource to the reservation.
+   * @param undo releases the reserved resource
+   */
   add(undo: () => Promise<unknown>): void {
     this.undo.push(undo);
   }
@@ -21,8 +24,8 @@ export class Reservation {
   }
 
   /**
-   * Best effort: if etcd is unreachable, the quota controller and the Service allocation repair
-   * loop reconcile it later.
+   * Releases the reserved resources, if possible. If etcd is unreachable, the quota controller and
+   * the Service allocation repair loop reconcile them later.
    */
   async release(): Promise<void> {
     await Promise.allSettled(this.undo.splice(0).map((undo) => undo()));

@@ -11,7 +11,7 @@ import type { AuditPolicy, Stage } from "./policy.ts";
 export interface AuditDeps {
   clock: Clock;
   metrics: AuditMetrics;
-  /** Needed to decode bodies in Protobuf. */
+  /** The resource definitions, which are needed to decode bodies in Protobuf. */
   definitions: Pick<Definitions, "find">;
 }
 
@@ -105,8 +105,8 @@ export class Audit {
   }
 
   /**
-   * Resolves to false if the event is lost and a backend is strict, so that the request must not
-   * run.
+   * Records the event of one stage. Resolves to false if the event is lost and a backend is strict,
+   * so that the request must not run.
    */
   private async emit(context: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
     const { decision, call, body } = context;

@@ -31,7 +31,8 @@ export interface AuditConfig {
 }
 
 /**
- * Returns undefined if nothing is recorded, because there is no policy or no destination.
+ * Sets up auditing. Returns undefined if nothing is recorded, because there is no policy or no
+ * destination.
  * @throws Error if the policy is invalid, or if the log file can't be opened.
  */
 export function createAudit(

@@ -87,8 +87,8 @@ export function buildEvent(
 }
 
 /**
- * A webhook's patch may contain parts of a Secret, so it is only recorded where the body of the
- * request is.
+ * Returns the annotations of an event. A webhook's patch may contain parts of a Secret, so it is
+ * only recorded where the body of the request is.
  */
 function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
   const included: Record<string, string> = {};

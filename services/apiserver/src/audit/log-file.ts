@@ -59,7 +59,10 @@ export class LogFile {
   private fd: number;
   private sizeBytes: number;
 
-  /** @throws Error if the file can't be opened for writing. */
+  /**
+   * Opens the log file.
+   * @throws Error if the file can't be opened for writing.
+   */
   constructor(clock: Clock, options: LogFileOptions, log: Logger = silentLogger) {
     this.clock = clock;
     this.options = options;

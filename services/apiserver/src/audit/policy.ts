@@ -59,7 +59,10 @@ export class AuditPolicy {
   }
 }
 
-/** @throws Error naming the field that is invalid. */
+/**
+ * Parses an audit policy file.
+ * @throws Error naming the field that is invalid.
+ */
 export function parseAuditPolicy(text: string): AuditPolicy {
   const policy = (parse(text, KUBERNETES_YAML) ?? {}) as Record<string, unknown>;
   if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1") {
@@ -194,8 +197,8 @@ function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
 }
 
 /**
- * Patterns are "pods", "pods/log", "*" for everything, "pods/*" for all subresources of pods, and a
- * star before "/log" for all logs.
+ * Returns whether a rule's pattern matches a resource. Patterns are "pods", "pods/log", "*" for
+ * everything, "pods/*" for all subresources of pods, and a star before "/log" for all logs.
  */
 function resourceMatches(pattern: string, requested: string, info: RequestInfo): boolean {
   if (pattern === "*" || pattern === requested) return true;

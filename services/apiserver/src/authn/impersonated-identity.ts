@@ -32,7 +32,10 @@ export function parseNodeName(user: string): string | undefined {
   return name && dns1123SubdomainErrors(name).length === 0 ? name : undefined;
 }
 
-/** @throws ApiError Forbidden */
+/**
+ * Checks that the authorizer allows an action.
+ * @throws ApiError Forbidden
+ */
 export function requireAllowed(authorizer: Authorizer, attributes: Attributes): void {
   const decision = authorizer.authorize(attributes);
   if (!decision.allowed) throw accessDenied(attributes.user, attributes, decision.reason);

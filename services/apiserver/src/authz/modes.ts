@@ -30,7 +30,10 @@ export function modesProblem(modes: readonly string[]): string | undefined {
     : `authorization-mode ${JSON.stringify(twice)} has mode specified more than once`;
 }
 
-/** @throws FlagError for a mode that does not exist. */
+/**
+ * Creates the authorizer for the modes of --authorization-mode.
+ * @throws FlagError for a mode that does not exist.
+ */
 export function createAuthorizer(store: EtcdStore, modes: readonly string[]): Authorizer {
   if (modes.length === 0) throw new FlagError("at least one authorization-mode must be passed");
   const problem = modesProblem(modes);

@@ -95,8 +95,8 @@ function getNamed(kind: Kind): ResourceCheck {
 }
 
 /**
- * A kubelet may read the claims of its pods, and write their status after it has expanded their
- * volumes.
+ * Authorizes a kubelet's request for a claim. A kubelet may read the claims of its pods, and write
+ * their status after it has expanded their volumes.
  */
 function claim(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "status") return getNamed("persistentvolumeclaims")(node, a, relations);
@@ -107,8 +107,8 @@ function claim(node: string, a: Attributes, relations: NodeRelations): Decision 
 }
 
 /**
- * A kubelet may request tokens for the service accounts of its pods, and read these accounts for
- * credential providers.
+ * Authorizes a kubelet's request for a service account. A kubelet may request tokens for the
+ * service accounts of its pods, and read these accounts for credential providers.
  */
 function account(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.verb === "get" && a.subresource === "") {
@@ -127,8 +127,8 @@ const READ = new Set(["get", "list", "watch"]);
 const SINGLE_OBJECT_VERBS = new Set(["get", "create", "update", "patch", "delete"]);
 
 /**
- * A request to create a lease has no name in its path. So admission checks the name, in the object
- * itself.
+ * Authorizes a kubelet's request for a Lease. A request to create a lease has no name in its path.
+ * So admission checks the name, in the object itself.
  */
 function lease(node: string, { verb, namespace, name }: Attributes): Decision {
   if (!SINGLE_OBJECT_VERBS.has(verb)) {
@@ -154,7 +154,10 @@ function csiNode(node: string, { verb, subresource, name }: Attributes): Decisio
   return ALLOWED;
 }
 
-/** A kubelet may write Node objects. Admission then makes sure that it only writes its own. */
+/**
+ * Authorizes a kubelet's request for a Node. A kubelet may write Node objects. Admission then makes
+ * sure that it only writes its own.
+ */
 function ownNode(node: string, { verb, subresource, name }: Attributes): Decision {
   if (subresource === "status") return verb === "update" || verb === "patch" ? ALLOWED : NO_OPINION;
   if (subresource !== "") return NO_OPINION;
@@ -180,8 +183,8 @@ function ownPods(node: string, a: Attributes, relations: NodeRelations): Decisio
 }
 
 /**
- * A kubelet publishes the devices of its node in ResourceSlices. Admission checks the slices that
- * it creates.
+ * Authorizes a kubelet's request for ResourceSlices. A kubelet publishes the devices of its node in
+ * ResourceSlices. Admission checks the slices that it creates.
  */
 function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "") return noOpinion("cannot authorize ResourceSlice subresources");

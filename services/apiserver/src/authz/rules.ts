@@ -17,8 +17,8 @@ export function ruleAllows(rule: PolicyRule, a: Attributes): boolean {
 }
 
 /**
- * Patterns are "*", "pods", "pods/log", and a star before "/scale" for the subresource `scale` of
- * all resources.
+ * Returns whether a rule's pattern matches a resource. Patterns are "*", "pods", "pods/log", and a
+ * star before "/scale" for the subresource `scale` of all resources.
  */
 function resourceMatches(pattern: string, resource: string, subresource: string): boolean {
   if (pattern === "*") return true;
@@ -27,8 +27,8 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
 }
 
 /**
- * A rule grants each combination of its verbs, groups, resources and names, so 2 KB can be
- * 100,000,000 permissions to check.
+ * Maximum number of permissions that are checked. A rule grants each combination of its verbs,
+ * groups, resources and names, so 2 KB can be 100,000,000 permissions to check.
  */
 const MAX_PERMISSIONS = 50_000;
 

@@ -10,7 +10,10 @@ import { getCache, getStorageKey, resourcePrefix } from "../storage/keys.ts";
 import { ensureServiceRange } from "./service-range.ts";
 
 const LEASES = "masterleases";
-/** Upstream renews its lease of 15 s every 10 s. */
+/**
+ * The fraction of its TTL after which the lease is renewed. Upstream renews its lease of 15 s every
+ * 10 s.
+ */
 const REFRESH_FRACTION = 2 / 3;
 /**
  * How often the Service is checked, as in upstream. After `kubectl delete all --all`, it is missing

@@ -36,7 +36,7 @@ export class LegacyTokenUse {
     this.ctx = ctx;
   }
 
-  /** Returns immediately. The request with the token doesn't wait for the label. */
+  /** Labels the Secret in the background, so that the request with the token doesn't wait. */
   note({ metadata }: Secret): void {
     const { uid = "", name = "", namespace = "" } = metadata;
     if (this.isRecent(metadata.labels?.[LAST_USED]) || this.labeling.has(uid)) return;

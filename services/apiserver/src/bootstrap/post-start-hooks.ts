@@ -46,7 +46,10 @@ export class PostStartHooks {
   private readonly clock: Clock;
   private readonly graceDeadlineMs: number;
 
-  /** @param graceMs how long unfinished hooks don't fail the liveness check */
+  /**
+   * Starts the grace period of the hooks.
+   * @param graceMs how long unfinished hooks don't fail the liveness check
+   */
   constructor(clock: Clock, graceMs: number) {
     this.clock = clock;
     this.graceDeadlineMs = clock.monotonic() + graceMs;

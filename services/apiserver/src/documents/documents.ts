@@ -266,7 +266,10 @@ const PAGES = [
 ];
 const YEAR_MS = 365 * 24 * 3_600_000;
 
-/** @param indent spaces for each level */
+/**
+ * Serializes a body as a JSON document.
+ * @param indent spaces for each level
+ */
 function json(body: object | undefined, contentType = JSON_TYPE, indent = 0): Document | undefined {
   return (
     body && {
@@ -278,7 +281,7 @@ function json(body: object | undefined, contentType = JSON_TYPE, indent = 0): Do
   );
 }
 
-/** These documents are mostly read by people, so they are always indented. */
+/** Serializes a body as indented JSON, for documents that are mostly read by people. */
 const indented = (body: object): Document | undefined => json(body, JSON_TYPE, 2);
 
 /** Returns the first eight bytes of the SHA-256 hash in base64, as upstream does. */

@@ -51,8 +51,8 @@ export function healthChecks(
 }
 
 /**
- * As upstream, each check reads from etcd by itself, at most twice per timeout. In between, it
- * reports the result of its newest read.
+ * Creates a health check of etcd. As upstream, each check reads from etcd by itself, at most twice
+ * per timeout. In between, it reports the result of its newest read.
  */
 function createEtcdCheck(
   clock: Clock,

@@ -62,8 +62,8 @@ interface RuleNode {
 }
 
 /**
- * Returns undefined if there are no rules. A rule that doesn't compile rejects every value, so that
- * none gets past it unchecked.
+ * Compiles a schema's validation rules. Returns undefined if there are no rules. A rule that
+ * doesn't compile rejects every value, so that none gets past it unchecked.
  */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = ruleNodeOf(schema, { resource: true });
@@ -149,6 +149,7 @@ export interface Costed {
 }
 
 /**
+ * Compiles a rule's expression.
  * @param allowsDyn whether the rule's type may be known only at run time. New definitions can't
  *   have such rules, but stored ones may
  * @throws CompileError; Error if the rule doesn't return a bool, or has a constant that can't be
@@ -173,6 +174,7 @@ export function compileCheck(
 }
 
 /**
+ * Compiles a rule's messageExpression, if it has one.
  * @throws CompileError; Error if the expression doesn't return a string, or has a constant that
  *   can't be converted
  */
@@ -229,7 +231,8 @@ function compileRule(schema: Structural, rule: Rule, resource: boolean): Compile
 }
 
 /**
- * Returns undefined even if the expression doesn't compile. The rule's static message is used then.
+ * Returns a rule's compiled messageExpression, or undefined if it has none that compiles. The
+ * rule's static message is used then.
  */
 function messageProgram(schema: Structural, rule: Rule, resource: boolean): Program | undefined {
   try {
@@ -281,6 +284,7 @@ class Run {
   }
 
   /**
+   * Evaluates the rules of a value and its children.
    * @param isOuterSame applies to values that have no old version, such as the items of an atomic
    *   list
    */

@@ -134,7 +134,10 @@ export class FlowController {
     return this.enqueue(call, level, queue, seats, flow);
   }
 
-  /** A request may start at once only if no other request of its priority level is waiting. */
+  /**
+   * Returns whether a request can start without queuing. A request may start at once only if no
+   * other request of its priority level is waiting.
+   */
   private fits(level: PriorityLevel, seats: number): boolean {
     return (
       level.waitingCount === 0 && mayRun(level, seats, this.levels.values(), this.config.seats)

@@ -15,7 +15,10 @@ export class Inflight {
     this.limits = { reading, mutating };
   }
 
-  /** @throws ApiError TooManyRequests if the limit is reached */
+  /**
+   * Runs the handler within the limit of in-flight requests.
+   * @throws ApiError TooManyRequests if the limit is reached
+   */
   async run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
     // Administrators must be able to repair an overloaded server, so system:masters has no limit,
     // as upstream.

@@ -1,11 +1,8 @@
 /**
- * Shuffle sharding (KEP-1040, util/shufflesharding). Each flow gets a small "hand" of a level's
- * queues, and two flows rarely have the same hand. So a flow with too many requests fills only its
- * own hand, and other flows still find a free queue in theirs:
- *
- *   flow a: queues 1 4 6   (full)
- *   flow b: queues 2 4 7   (4 is full, but 2 and 7 are free)
- *
+ * Chooses the queues of a flow. Shuffle sharding (KEP-1040, util/shufflesharding). Each flow gets a
+ * small "hand" of a level's queues, and two flows rarely have the same hand. So a flow with too
+ * many requests fills only its own hand, and other flows still find a free queue in theirs: *
+ * flow a: queues 1 4 6   (full) flow b: queues 2 4 7   (4 is full, but 2 and 7 are free) *
  * @returns the indexes of the queues
  */
 export function deal(flow: string, queues: number, handSize: number): number[] {

@@ -156,7 +156,10 @@ const MEGABYTE = 1024 * 1024;
  */
 const MAX_POSTS = 15;
 
-/** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
+/**
+ * Reads the audit configuration from the flags.
+ * @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read
+ */
 export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<AuditConfig> {
   if (flags["audit-log-format"] !== "json") {
     throw new FlagError(

@@ -52,7 +52,10 @@ export const AUTHENTICATION_FLAGS = {
 
 type ParsedFlags = Flags<typeof AUTHENTICATION_FLAGS>;
 
-/** @throws FlagError if flags contradict each other; Error that names a file if it can't be read */
+/**
+ * Reads the authentication settings from the flags.
+ * @throws FlagError if flags contradict each other; Error that names a file if it can't be read
+ */
 export async function authenticationSettings(flags: ParsedFlags): Promise<AuthenticationSettings> {
   const path = flags["authentication-config"];
   const oidc = Object.entries(flags).some(
@@ -103,8 +106,8 @@ async function oidcSettings(flags: ParsedFlags): Promise<AuthenticationSettings[
 }
 
 /**
- * Email addresses are unique without a prefix. Other names might collide with those of another
- * issuer.
+ * Returns the prefix of OIDC usernames. Email addresses are unique without a prefix. Other names
+ * might collide with those of another issuer.
  */
 function usernamePrefix(configured: string | undefined, claim: string, url: string): string {
   if (configured) return configured === "-" ? "" : configured;

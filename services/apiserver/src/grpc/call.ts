@@ -71,7 +71,10 @@ export function createGrpcCall(
   return { call, ended: () => abort.abort(CALL_FINISHED) };
 }
 
-/** A call has one value for each header, so it can name one group. */
+/**
+ * Reads the impersonation headers of a gRPC call. A call has one value for each header, so it can
+ * name one group.
+ */
 function impersonationOf(
   headers: UnaryCall["headers"],
 ): Pick<Credentials, "impersonate"> | undefined {

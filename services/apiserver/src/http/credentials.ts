@@ -16,7 +16,9 @@ import { getChain, isIssuedBy, parseCertificates } from "../tls/ca-bundle.ts";
  * The identity in the certificate of a connection. It applies to all requests of the connection.
  */
 export type CertificateCredentials = Pick<Credentials, "certificate" | "badCertificate"> & {
-  /** Set if the certificate belongs to a front proxy, which may send requests for other users. */
+  /**
+   * The front proxy to which the certificate belongs, if any. It may send requests for other users.
+   */
   proxy?: { commonName: string; config: RequestHeaderConfig };
 };
 

@@ -66,7 +66,10 @@ export class HttpHandler {
     return this.running > 0;
   }
 
-  /** From now on, only long-running requests are served, and clients are told to reconnect. */
+  /**
+   * Starts draining. From now on, only long-running requests are served, and clients are told to
+   * reconnect.
+   */
   drain(): void {
     this.stopping = true;
   }

@@ -99,15 +99,18 @@ export function statusHeaders(status: Status): Record<string, string> {
   return seconds === undefined ? {} : { "Retry-After": String(seconds) };
 }
 
-/** Node writes header values as Latin-1, so each UTF-8 byte is passed as one character. */
+/**
+ * Encodes text for a header. Node writes header values as Latin-1, so each UTF-8 byte is passed as
+ * one character.
+ */
 const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 
 const MAX_WARNINGS_CHARS = 4096;
 const SHORT_WARNING_CHARS = 256;
 
 /**
- * Clients and proxies reject long headers. If the warnings exceed the total limit, each is
- * truncated and the last ones are dropped.
+ * Shortens warnings to fit into headers. Clients and proxies reject long headers. If the warnings
+ * exceed the total limit, each is truncated and the last ones are dropped.
  */
 function truncateWarnings(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it

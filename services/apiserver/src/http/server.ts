@@ -20,8 +20,8 @@ export interface HttpConfig extends HttpHandlerConfig {
 }
 
 /**
- * TLS accepts client certificates of the CAs for users and for front proxies. credentials.ts
- * determines which of them signed a certificate.
+ * Returns the server's TLS options. TLS accepts client certificates of the CAs for users and for
+ * front proxies. credentials.ts determines which of them signed a certificate.
  */
 function secureContextOptions(
   { ca, ...pair }: CertificateTexts,

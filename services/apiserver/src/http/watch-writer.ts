@@ -146,6 +146,7 @@ class ResponseSink implements WatchSink {
   }
 
   /**
+   * Converts objects to a Table.
    * @param annotated whether the object's annotations are needed. They are then sent even if the
    *   client requested rows without objects
    */

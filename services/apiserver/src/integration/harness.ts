@@ -20,7 +20,7 @@ import { Caller } from "./caller.ts";
 /** How long an API server may take to start. A busy host may need more than a minute. */
 const MAX_READY_MS = 200_000;
 
-/** Only a kubectl that hangs should ever reach this limit. */
+/** The timeout of kubectl. Only a kubectl that hangs should ever reach this limit. */
 const MAX_KUBECTL_MS = 300_000;
 
 /** Limit for kubectl's output. The longest is the OpenAPI v2 document of all kinds. */
@@ -230,7 +230,10 @@ export class Harness {
     return child;
   }
 
-  /** @throws Error with the tail of the replica's log if it exits or doesn't become ready */
+  /**
+   * Waits until a replica is ready.
+   * @throws Error with the tail of the replica's log if it exits or doesn't become ready
+   */
   async ready(replica: number): Promise<void> {
     const child = this.replicas.get(replica)!;
     const admin = Caller.admin(this);

@@ -20,7 +20,10 @@ type Spec = NonNullable<Service["spec"]>;
  */
 export type ClusterFamilies = readonly IpFamily[];
 
-/** @param serviceRanges the values of --service-cluster-ip-range */
+/**
+ * Returns the cluster's IP families.
+ * @param serviceRanges the values of --service-cluster-ip-range
+ */
 export const getFamilies = (serviceRanges: readonly IpRange[]): ClusterFamilies =>
   serviceRanges.map(({ bits }) => (bits === 32 ? "IPv4" : "IPv6"));
 
@@ -133,7 +136,9 @@ export function initIpFamilies(
   }
 }
 
-/** Changing only the policy to SingleStack releases the secondary address and family. */
+/**
+ * Releases the secondary address and family if an update only changes the policy to SingleStack.
+ */
 function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
   if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) {
     spec.clusterIPs = before.clusterIPs.slice(0, 1);
@@ -151,7 +156,10 @@ function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErr
   if (spec.ipFamilies?.length === 2) reject("IP families");
 }
 
-/** With any other policy than SingleStack, a Service must keep its second address and family. */
+/**
+ * Checks that a Service keeps its second address and family, as every policy but SingleStack
+ * requires.
+ */
 function requireSecondary(spec: Spec, before: Spec, errors: FieldErrors): void {
   const check = (list: "clusterIPs" | "ipFamilies", what: string) => {
     const count = spec[list]?.length ?? 0;

@@ -172,7 +172,10 @@ class KindRepair {
     }
   }
 
-  /** If the record changed concurrently, its event triggers another reconcile. */
+  /**
+   * Writes or deletes a record. If the record changed concurrently, its event triggers another
+   * reconcile.
+   */
   private async change(record: AuxiliaryWrite | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;

@@ -30,8 +30,8 @@ import { Allocator, type Choice } from "./allocator.ts";
 export const MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
 export const MANAGER = "ipallocator.k8s.io";
 /**
- * Larger CIDRs have a static band that is allocated last, so that users can request addresses from
- * it.
+ * The size of the largest CIDR without a static band. Larger CIDRs have a static band that is
+ * allocated last, so that users can request addresses from it.
  */
 const STATIC_BAND_THRESHOLD = 16;
 /**
@@ -194,8 +194,8 @@ export function getService(object: KubeObject): string | undefined {
 const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: getService };
 
 /**
- * A ServiceCIDR without a Ready condition counts as ready, since the controller that writes the
- * condition may not run yet.
+ * Returns whether addresses may be allocated from a ServiceCIDR. A ServiceCIDR without a Ready
+ * condition counts as ready, since the controller that writes the condition may not run yet.
  */
 function isReady({ metadata, status }: ServiceCIDR): boolean {
   const hasReadyCondition = status?.conditions?.some(({ type }) => type === "Ready");

@@ -74,7 +74,7 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
 
 const ownerOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
-/** Validation has run before allocation, so the Service has a name. */
+/** Returns the Service's name. It has one, since validation runs before allocation. */
 const nameOf = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
 const hasPorts = (type: string | undefined): boolean =>

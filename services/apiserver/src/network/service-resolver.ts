@@ -36,7 +36,9 @@ export const createClusterIpResolver =
     return { host: spec.clusterIP, port };
   };
 
-/** For --enable-aggregator-routing. It chooses a ready endpoint at random. */
+/**
+ * Creates the resolver for --enable-aggregator-routing, which chooses a ready endpoint at random.
+ */
 export const createEndpointResolver =
   (store: Store, random: Random): ServiceResolver =>
   (service) => {

@@ -8,7 +8,10 @@ export interface ProxyName {
   port: string;
 }
 
-/** @throws ApiError BadRequest if the text has another form */
+/**
+ * Parses the scheme, name and port of a proxy target.
+ * @throws ApiError BadRequest if the text has another form
+ */
 export function parseProxyName(text: string): ProxyName {
   const parts = text.split(":");
   const [first = "", second = "", third = ""] = parts;

@@ -21,24 +21,27 @@ export interface ServerContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Undefined if tracing is off. */
+  /** Records spans. Undefined if tracing is off. */
   readonly tracer?: Tracer | undefined;
   readonly definitions: Definitions;
   readonly store: EtcdStore;
   readonly admission: Admission;
   /**
-   * For permissions that a request needs beyond the one for its verb, such as whether an update may
-   * create the object.
+   * Checks permissions that a request needs beyond the one for its verb, such as whether an update
+   * may create the object.
    */
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
-  /** Without it, as in a simulation, expensive validations block other requests. */
+  /**
+   * The thread for expensive validations. Without it, as in a simulation, expensive validations
+   * block other requests.
+   */
   readonly validationThread?: Pick<ValidationThread, "validate"> | undefined;
   /** Finds webhooks and extension API servers. */
   readonly resolveService: ServiceResolver;
   /** In the context of a client's write, this aborts when the client disconnects. */
   readonly signal?: AbortSignal;
-  /** For the work queues of the server's controllers. */
+  /** Metrics for the work queues of the server's controllers. */
   readonly metrics?: ReconcilerMetrics;
   /**
    * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random

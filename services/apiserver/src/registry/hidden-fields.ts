@@ -12,7 +12,10 @@ import type { Reply, StoredObject, WatchSink } from "../request/reply.ts";
 
 type Redact = (object: KubeObject) => KubeObject;
 
-/** @param def a definition that has the function `withoutHidden` */
+/**
+ * Removes hidden fields from the objects in a reply.
+ * @param def a definition that has the function `withoutHidden`
+ */
 export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply: Reply): Reply {
   const redact = def.withoutHidden;
   if (!redact) return reply;
@@ -37,15 +40,18 @@ export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply
 }
 
 /**
- * Upstream hides nothing if finalizers block a DELETE, or if an update deletes the object by
- * removing the last finalizer.
+ * Returns whether a response keeps its hidden fields. Upstream hides nothing if finalizers block a
+ * DELETE, or if an update deletes the object by removing the last finalizer.
  */
 function skipsRedaction(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
   if (object.metadata.deletionTimestamp === undefined) return false;
   return finishesDeletion(def, object) ? verb === "update" || verb === "patch" : verb === "delete";
 }
 
-/** Few objects have hidden fields, so their encodings aren't shared between clients. */
+/**
+ * Returns an entry without its hidden fields. Few objects have hidden fields, so their encodings
+ * aren't shared between clients.
+ */
 function redactEntry(entry: StoredObject, redact: Redact): StoredObject {
   const object = redact(entry.object);
   return object === entry.object

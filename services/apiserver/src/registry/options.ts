@@ -88,7 +88,8 @@ function checkManager(manager: string, errors: FieldErrors): void {
 }
 
 /**
- * If a client names no field manager, the first word of its user agent is used, such as "kubectl".
+ * Returns the default field manager. If a client names no field manager, the first word of its user
+ * agent is used, such as "kubectl".
  */
 function managerOf(userAgent: string): string {
   return (userAgent.split("/")[0] || "unknown").slice(0, MAX_MANAGER_BYTES);

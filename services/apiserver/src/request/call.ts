@@ -89,6 +89,6 @@ export interface Call {
   /** Path and query exactly as the client sent them. */
   readonly uri: string;
   readonly sourceIps: readonly string[];
-  /** Undefined for requests that are not measured. */
+  /** The request's statistics. Undefined for requests that are not measured. */
   readonly stats?: RequestStats;
 }

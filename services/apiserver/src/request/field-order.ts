@@ -32,8 +32,8 @@ interface SortKey {
 }
 
 /**
- * Items of a list are checked one by one. So the list counts first, then the item, and then the
- * field in it.
+ * Returns the key by which a field error is sorted. Items of a list are checked one by one. So the
+ * list counts first, then the item, and then the field in it.
  */
 function sortKeyOf({ type, field }: FieldError, order: readonly string[]): SortKey {
   const plain = field.replace(/\[\d+\]/g, "");

@@ -9,8 +9,8 @@ import type { RequestInfo } from "./request-info.ts";
  */
 const PRIVILEGED_GROUPS = ["system:masters", "system:monitoring"];
 /**
- * Upstream doesn't trust the cluster's components. We do, because their requests are part of the
- * trace of a pod.
+ * The groups of components that may choose a request's trace. Upstream doesn't trust the cluster's
+ * components. We do, because their requests are part of the trace of a pod.
  */
 const COMPONENT_GROUPS = ["system:nodes", "system:serviceaccounts:kube-system"];
 const COMPONENT_USERS = ["system:kube-scheduler", "system:kube-controller-manager"];

@@ -121,7 +121,10 @@ function checkSelector(
   }
 }
 
-/** Unknown operators are allowed, since a newer server may send them. */
+/**
+ * Checks that a requirement's values fit its operator. Unknown operators are allowed, since a newer
+ * server may send them.
+ */
 function checkOperator(
   { operator, values = [] }: Requirement,
   at: string,
@@ -178,7 +181,7 @@ export function selectorProblems({
   ].join("; ");
 }
 
-/** A LocalSubjectAccessReview may only refer to its own namespace. */
+/** Checks that a LocalSubjectAccessReview only refers to its own namespace. */
 export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErrors): void {
   const { resourceAttributes: resource, nonResourceAttributes } = spec;
   if (resource && resource.namespace !== namespace) {
@@ -198,8 +201,8 @@ export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErr
 }
 
 /**
- * Reviews aren't stored, so they have no metadata. Only a LocalSubjectAccessReview names its
- * namespace.
+ * Validates a review's metadata. Reviews aren't stored, so they have no metadata. Only a
+ * LocalSubjectAccessReview names its namespace.
  */
 export function checkMetadata(
   { metadata }: KubeObject,

@@ -103,7 +103,10 @@ function nodeOf(binding: KubeObject): string {
   return name;
 }
 
-/** A binding with a UID or a version is only meant for the pod that has them. */
+/**
+ * Describes the precondition of a binding that the pod doesn't meet, if any. A binding with a UID
+ * or a version is only meant for the pod that has them.
+ */
 function unmetPrecondition(
   { metadata: { uid, resourceVersion } }: KubeObject,
   { metadata: pod }: Stored,

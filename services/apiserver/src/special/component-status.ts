@@ -49,7 +49,10 @@ export function controlPlane(
   ];
 }
 
-/** As upstream, the component's certificate isn't verified, since no secrets are sent. */
+/**
+ * Probes a component's health over HTTPS. As upstream, the component's certificate isn't verified,
+ * since no secrets are sent.
+ */
 function httpsHealthz(url: string): Promise<Health> {
   return new Promise((resolve) => {
     const request = httpsRequest(

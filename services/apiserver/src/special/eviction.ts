@@ -106,7 +106,10 @@ export async function evictPod(
   throw conflict(pods, name, MODIFIED);
 }
 
-/** @throws ApiError Invalid */
+/**
+ * Returns an eviction's DeleteOptions.
+ * @throws ApiError Invalid
+ */
 function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
   const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
   if (options[IGNORE_READ_ERROR]) {

@@ -117,7 +117,10 @@ const requiring =
     }
   };
 
-/** Webhooks may mutate or reject the review, but never see its result. */
+/**
+ * Creates the operation that answers a review. Webhooks may mutate or reject the review, but never
+ * see its result.
+ */
 function review(
   evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>,
   check?: Check,

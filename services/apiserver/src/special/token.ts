@@ -154,7 +154,8 @@ function complete(
 }
 
 /**
- * A request may name the service account also in its metadata. Then it must be the one in the path.
+ * Checks that the name in the request's metadata, if any, is that of the service account in the
+ * path.
  */
 function checkName(account: string, requested: string | undefined): void {
   if (!requested || requested === account) return;

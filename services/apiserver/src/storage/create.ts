@@ -10,7 +10,7 @@ export interface StorageConfig {
   etcd: EtcdConfig;
   /** Time between two compactions. 0 disables them. */
   compactionMs: number;
-  /** Undefined if nothing is encrypted at rest. */
+  /** The encryption configuration. Undefined if nothing is encrypted at rest. */
   encryption: EncryptionConfig | undefined;
 }
 
@@ -21,7 +21,10 @@ export interface Storage {
   stop(): void;
 }
 
-/** @param deps `dial` opens connections to etcd. By default it uses real sockets */
+/**
+ * Creates the storage layer.
+ * @param deps `dial` opens connections to etcd. By default it uses real sockets
+ */
 export function createStorage(
   deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compactionMs, encryption }: StorageConfig,

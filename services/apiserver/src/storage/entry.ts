@@ -36,6 +36,7 @@ export class Entry {
   }
 
   /**
+   * The parsed object.
    * @throws ApiError InternalError if the stored value isn't JSON, for example after a change with
    *   etcdctl
    */
@@ -76,6 +77,7 @@ export function encodeForStorage(object: KubeObject): Buffer {
 }
 
 /**
+ * Creates an entry from a value in etcd.
  * @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface
  *   when the object is first parsed
  */
@@ -137,7 +139,10 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
   return bytes;
 }
 
-/** For values that another etcd client wrote with a different field order. */
+/**
+ * Parses a value and encodes it with its resource version. This is needed if another etcd client
+ * wrote it with a different field order.
+ */
 function reencode(value: Buffer, revision: number): Buffer {
   const object = readJson<Stored>(value.toString());
   return Buffer.from(

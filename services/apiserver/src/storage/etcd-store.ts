@@ -178,7 +178,7 @@ export class EtcdStore {
     return this.restored?.message ?? (this.loaded ? undefined : "etcd is unavailable");
   }
 
-  /** Set while the caches get no changes. It only affects /readyz. */
+  /** Why the caches get no changes, or undefined if they do. It only affects /readyz. */
   get staleness(): string | undefined {
     const { silenceMs } = this.feed;
     return silenceMs > MAX_SILENCE_MS
@@ -243,7 +243,10 @@ export class EtcdStore {
     return this.feed.hasLeader;
   }
 
-  /** @throws ApiError as upstream's Cacher does, while etcd refuses to be watched */
+  /**
+   * Checks that etcd has a leader.
+   * @throws ApiError as upstream's Cacher does, while etcd refuses to be watched
+   */
   requireLeader(): void {
     if (!this.hasLeader) {
       throw apiError("TooManyRequests", "storage is (re)initializing", { retryAfterSeconds: 1 });
@@ -462,8 +465,9 @@ export class EtcdStore {
   }
 
   /**
-   * Upstream's cache begins at the server's start, and is only sure to have recent changes. Events
-   * have no cache there, so theirs don't age out.
+   * Returns whether a watch can resume at a revision. Upstream's cache begins at the server's
+   * start, and is only sure to have recent changes. Events have no cache there, so theirs don't age
+   * out.
    */
   private canResume(resource: string, revision: number): boolean {
     if (revision < this.loadRevision) return false;
@@ -543,8 +547,8 @@ export class EtcdStore {
   }
 
   /**
-   * If a value can't be read, all others are still served. Only requests for this object, and lists
-   * with it, get the error.
+   * Decodes a value from etcd and passes it to `into`. If a value can't be read, all others are
+   * still served. Only requests for this object, and lists with it, get the error.
    */
   private take(kv: KeyValue, into: (cache: WatchCache, entry: Entry) => void): void {
     const key = kv.key.toString();

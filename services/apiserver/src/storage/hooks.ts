@@ -51,8 +51,8 @@ export async function createDraft(
 export type StoreHooks = ReadonlyMap<string, StoreHook>;
 
 /**
- * Only built-in kinds have hooks. A custom resource may also be called "services", but it needs no
- * addresses.
+ * Returns the storage hook of a kind, if any. Only built-in kinds have hooks. A custom resource may
+ * also be called "services", but it needs no addresses.
  */
 export const findHook = (hooks: StoreHooks, def: ResourceDefinition): StoreHook | undefined =>
   def.storage && !def.custom ? hooks.get(def.storage.resource) : undefined;

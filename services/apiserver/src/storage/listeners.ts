@@ -26,7 +26,10 @@ export class Listeners<L> {
     return size;
   }
 
-  /** @returns a function that removes the listener */
+  /**
+   * Adds a listener.
+   * @returns a function that removes the listener
+   */
   add(listener: L, scope: Scope | undefined): () => void {
     if (!scope) {
       this.unscoped.add(listener);

@@ -8,7 +8,10 @@ const ETCD_SECONDS = [
   60,
 ];
 
-/** Upstream's label for "example.com/widgets" is "widgets.example.com". */
+/**
+ * Returns the metric labels of a resource. Upstream's label for "example.com/widgets" is
+ * "widgets.example.com".
+ */
 const toLabels = (storageResource: string) => ({
   resource: storageResource.split("/").reverse().join("."),
 });

@@ -87,7 +87,10 @@ function convertEntries(
 const isIn = ({ group, version }: ResourceDefinition, { apiVersion }: KubeObject): boolean =>
   apiVersion === groupVersion(group, version);
 
-/** If the object looks the same in both versions, the stored JSON is reused. */
+/**
+ * Returns the entry for a converted object. If the object looks the same in both versions, the
+ * stored JSON is reused.
+ */
 function viewFrom(def: ResourceDefinition, entry: Entry, object: KubeObject): Entry {
   if (object === entry.object) return entry;
   withNulls(def, object);

@@ -87,7 +87,10 @@ export class WatchCache {
     return this.forgotten;
   }
 
-  /** @throws ApiError InternalError if the stored value can't be read */
+  /**
+   * Returns the entry of a key, if any.
+   * @throws ApiError InternalError if the stored value can't be read
+   */
   get(key: string): Entry | undefined {
     const bad = this.unreadable.size > 0 && this.unreadable.get(key);
     if (bad) throw corrupt([[key, bad]]);
@@ -220,7 +223,10 @@ export class WatchCache {
     this.indexes.changed(entry.key);
   }
 
-  /** @param revision differs from the entry's only for values that were read late */
+  /**
+   * Adds or replaces an entry.
+   * @param revision differs from the entry's only for values that were read late
+   */
   put(entry: Entry, revision = entry.revision): void {
     const previous = this.entries.get(entry.key);
     if (!previous) this.addKey(entry.key);

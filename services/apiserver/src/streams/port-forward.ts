@@ -15,7 +15,10 @@ import { parsePorts } from "./ports.ts";
 const TUNNEL = "SPDY/3.1+portforward.k8s.io";
 const PROTOCOL = "portforward.k8s.io";
 
-/** As for exec. Clients send a message for each SPDY frame, which has at most 16 MiB. */
+/**
+ * Maximum size of a message, as for exec. Clients send a message for each SPDY frame, which has at
+ * most 16 MiB.
+ */
 const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 
 const tunnels = new WebSocketServer({

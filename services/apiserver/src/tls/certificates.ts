@@ -44,7 +44,10 @@ export class Certificates {
     });
   }
 
-  /** @throws Error that names a file if it can't be read, or its flag if it is empty */
+  /**
+   * Reads the certificate files.
+   * @throws Error that names a file if it can't be read, or its flag if it is empty
+   */
   static async read(files: CertificateFiles): Promise<CertificateTexts> {
     return textsOf(await Promise.all(inOrder(files).map((path) => readFile(path, "utf8"))));
   }
@@ -61,7 +64,10 @@ export class Certificates {
     this.reload.stop();
   }
 
-  /** @throws Error if the certificate and key don't match */
+  /**
+   * Replaces the certificates and notifies the listeners.
+   * @throws Error if the certificate and key don't match
+   */
   private renew(texts: CertificateTexts): void {
     createSecureContext(texts);
     this.current = texts;
@@ -80,6 +86,7 @@ const inOrder = ({
 }): string[] => (ca === undefined ? [cert, key] : [cert, key, ca]);
 
 /**
+ * Names the contents of the certificate, key and CA files.
  * @throws Error if the certificate or key is empty. Node.js would accept that, and then fail every
  *   handshake.
  */

@@ -59,7 +59,10 @@ export class ExtensionAgent extends Agent {
     }
   }
 
-  /** A CA with name constraints doesn't count, because only OpenSSL could check them. */
+  /**
+   * Returns whether a CA in the bundle has signed the certificate. A CA with name constraints
+   * doesn't count, because only OpenSSL could check them.
+   */
   private isSignedBy(certificate: X509Certificate, bundle: string): boolean {
     if (/sha1|md5/i.test(certificate.signatureAlgorithm ?? "")) return false;
 

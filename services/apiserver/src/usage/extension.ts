@@ -19,7 +19,10 @@ const DISCOVERY = {
   ],
 };
 
-/** It publishes no schemas, but the API server would log a missing document every minute. */
+/**
+ * The extension's OpenAPI document. It publishes no schemas, but the API server would log a missing
+ * document every minute.
+ */
 const OPENAPI = { swagger: "2.0", info: { title: API_VERSION, version: "v1beta1" }, paths: {} };
 
 interface ExtensionDeps {

@@ -33,7 +33,10 @@ export function nodeUsage(node: Node, usage: Usage): NodeMetrics {
   return { kind: "NodeMetrics", ...measured(node, usage), usage: resources(usage.summary.node) };
 }
 
-/** Returns undefined if the kubelet hasn't measured any container of the pod yet. */
+/**
+ * Returns a pod's metrics. Returns undefined if the kubelet hasn't measured any container of the
+ * pod yet.
+ */
 export function podUsage(
   pod: Pod,
   usage: Usage,

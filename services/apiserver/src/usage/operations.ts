@@ -50,7 +50,10 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
 const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition =>
   ctx.definitions.get("", "v1", resource);
 
-/** Hollow nodes use no resources, and scraping thousands of them would only produce errors. */
+/**
+ * Returns the names of hollow nodes. They use no resources, and scraping thousands of them would
+ * only produce errors.
+ */
 function hollowNodeNames(ctx: ServerContext): Set<string | undefined> {
   const nodes = objects(
     ctx,

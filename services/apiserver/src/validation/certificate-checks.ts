@@ -11,9 +11,15 @@ import type {
 
 /** These functions need node:crypto, so the API server in a browser runs without them. */
 export interface Cryptography {
-  /** @throws Error if the request is malformed or isn't signed by its own key */
+  /**
+   * Parses a certificate signing request.
+   * @throws Error if the request is malformed or isn't signed by its own key
+   */
   parseRequest(pem: string): unknown;
-  /** @throws Error if the certificate is malformed */
+  /**
+   * Parses a certificate.
+   * @throws Error if the certificate is malformed
+   */
   parseCertificate(pem: string): unknown;
   /** Returns why a certificate and a private key, both in DER, can't be used together. */
   keyPairProblem(certificate: Uint8Array, key: Uint8Array): string | undefined;
@@ -65,7 +71,10 @@ const withCertificateCheck = (
 
 const decoded = (base64: string): string => Buffer.from(base64, "base64").toString();
 
-/** A request must be signed by its own key, which proves that its author has that key. */
+/**
+ * Validates a certificate signing request. A request must be signed by its own key, which proves
+ * that its author has that key.
+ */
 function checkRequest(request: string, cryptography: Cryptography, errors: FieldErrors): void {
   try {
     cryptography.parseRequest(decoded(request));

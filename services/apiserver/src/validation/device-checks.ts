@@ -91,7 +91,10 @@ export function withDeviceChecks(
   };
 }
 
-/** Only claims have a subresource. Its checks run before those of its own strategy. */
+/**
+ * Adds a check to a subresource's update strategy. Only claims have a subresource. Its checks run
+ * before those of its own strategy.
+ */
 const withCheck = (
   strategy: UpdateStrategy | undefined,
   check: NonNullable<UpdateStrategy["validateUpdate"]>,
@@ -104,8 +107,8 @@ const withCheck = (
 });
 
 /**
- * Upstream checks admin access first, so those errors go to `denied`. They name the same field for
- * templates as for claims.
+ * Validates the spec of a device class, claim or claim template. Upstream checks admin access
+ * first, so those errors go to `denied`. They name the same field for templates as for claims.
  */
 function checkSpec(
   kind: string,

@@ -97,8 +97,8 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
 }
 
 /**
- * A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod
- * also references it by name.
+ * Returns whether the pod may use the claim. A claim that merely has the name of a pod's ephemeral
+ * volume holds unrelated data, unless the pod also references it by name.
  */
 function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (
@@ -211,7 +211,10 @@ export function isMountedByNode(
   return isConditionTrue(node.status.conditions, "Ready") || unneededMs < MAX_WAIT_FOR_UNMOUNT_MS;
 }
 
-/** @param attachments those that exist, and those that are about to be created */
+/**
+ * Returns why other attachments keep a volume from being attached, if they do.
+ * @param attachments those that exist, and those that are about to be created
+ */
 function conflictOf(
   { volume, node, pods }: VolumeToAttach,
   attachments: VolumeAttachment[],

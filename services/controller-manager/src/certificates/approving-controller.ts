@@ -59,8 +59,8 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
 }
 
 /**
- * No event signals that the requester has gained the permission, so the review is retried, with a
- * backoff that grows with the CSR's age.
+ * Returns the delay before the next access review. No event signals that the requester has gained
+ * the permission, so the review is retried, with a backoff that grows with the CSR's age.
  */
 function backoffMs({ metadata }: Stored<CertificateSigningRequest>, nowMs: number): number {
   const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
@@ -87,7 +87,10 @@ function approved(
   };
 }
 
-/** @throws TerminalError if this is not a valid request or is not signed with its own key */
+/**
+ * Parses the request in a CertificateSigningRequest.
+ * @throws TerminalError if this is not a valid request or is not signed with its own key
+ */
 export function decodeRequest(request: CertificateSigningRequest): ParsedCsr {
   try {
     return parseCsr(requestPem(request));

@@ -49,13 +49,19 @@ const nameProblem = ({ commonName }: ParsedCsr["subject"]): string | undefined =
     ? undefined
     : `subject common name does not begin with ${NODE_USER}`;
 
-/** @param forbidden the request's subjectAltNames of each type that it must not have */
+/**
+ * Returns why the request's subjectAltNames are not allowed, if they aren't.
+ * @param forbidden the request's subjectAltNames of each type that it must not have
+ */
 function altNameProblem(forbidden: Record<string, readonly string[]>): string | undefined {
   const [type] = Object.entries(forbidden).find(([, names]) => names.length > 0) ?? [];
   return type && `${type} subjectAltNames are not allowed`;
 }
 
-/** Key encipherment is optional, since it is only used with RSA keys. */
+/**
+ * Returns why the request's usages are not allowed, if they aren't. Key encipherment is optional,
+ * since it is only used with RSA keys.
+ */
 function usageProblem(usages: readonly string[], needed: string): string | undefined {
   const allowed = ["digital signature", "key encipherment", needed].sort();
   const isComplete = usages.includes(needed) && usages.includes("digital signature");

@@ -67,7 +67,10 @@ export function startCsrSigningController(
   controller.watch(requests, selfKey);
 }
 
-/** Members of the group system:masters bypass RBAC, so no request may grant it. */
+/**
+ * Returns why the request's groups are not allowed, if they aren't. Members of the group
+ * system:masters bypass RBAC, so no request may grant it.
+ */
 const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
   subject.organizations.includes(SYSTEM_MASTERS)
     ? `organization ${SYSTEM_MASTERS} is not permitted`

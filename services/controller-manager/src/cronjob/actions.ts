@@ -24,7 +24,10 @@ export class CronJobActions {
     this.mutationCache = mutationCache;
   }
 
-  /** @param replace whether the running Jobs must be deleted first */
+  /**
+   * Starts the Job for a scheduled time.
+   * @param replace whether the running Jobs must be deleted first
+   */
   async start(
     cronJob: Stored<CronJob>,
     desired: Job,

@@ -140,7 +140,10 @@ export function planStart(
   return { ...plan, dueMs, replace: isRunning && concurrencyPolicy === "Replace" };
 }
 
-/** The name contains the scheduled minute, so that two managers cannot start the same Job twice. */
+/**
+ * Returns the name of a scheduled Job. The name contains the scheduled minute, so that two managers
+ * cannot start the same Job twice.
+ */
 export const jobName = (cronJob: CronJob, dueMs: number): string =>
   `${cronJob.metadata.name}-${Math.floor(dueMs / 60_000)}`;
 

@@ -48,7 +48,7 @@ interface UpdatePair extends Omit<NodePods, "pods"> {
   stale?: Stored<Pod>;
 }
 
-/** Pods that have a node come first, and among them the oldest. */
+/** Returns a pod's sort key. Pods that have a node come first, and among them the oldest. */
 const rank = ({ spec, metadata }: Pod): string =>
   `${spec?.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
 const byRank = (a: Pod, b: Pod): number => (rank(a) < rank(b) ? -1 : 1);

@@ -76,8 +76,9 @@ async function create(deps: Deps, deployment: Deployment, set: ReplicaSet): Prom
 }
 
 /**
- * A ReplicaSet with this name already exists. If it is ours and has the same template, the cache is
- * just stale. Otherwise collisionCount is incremented, which changes the hash in the name.
+ * Handles a name collision. A ReplicaSet with this name already exists. If it is ours and has the
+ * same template, the cache is just stale. Otherwise collisionCount is incremented, which changes
+ * the hash in the name.
  */
 async function resolveCollision(
   { client }: Deps,

@@ -152,7 +152,10 @@ function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
   return sameTemplate(has, expected) || semanticEqual("core/v1.PodTemplateSpec", has, expected);
 }
 
-/** A Deployment's template has the label, too, if it was copied from a pod or a ReplicaSet. */
+/**
+ * Returns the pod template without the label pod-template-hash. A Deployment's template has the
+ * label, too, if it was copied from a pod or a ReplicaSet.
+ */
 function withoutHash({ spec }: ReplicaSet | Deployment) {
   const { "pod-template-hash": _, ...labels } = spec?.template?.metadata?.labels ?? {};
   return { ...spec?.template, metadata: { ...spec?.template?.metadata, labels } };

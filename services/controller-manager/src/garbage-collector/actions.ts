@@ -59,10 +59,10 @@ export async function executeAction(
 }
 
 /**
- * We may learn of an owner's deletion before we learn that this object was released from it. Or a
- * user may be deleting the object with another policy. So we read the current object. The
- * precondition makes the deletion fail with a conflict if the object changes meanwhile; the change
- * then arrives as an event and leads to another check.
+ * Deletes an object whose owners are gone. We may learn of an owner's deletion before we learn that
+ * this object was released from it. Or a user may be deleting the object with another policy. So we
+ * read the current object. The precondition makes the deletion fail with a conflict if the object
+ * changes meanwhile; the change then arrives as an event and leads to another check.
  */
 async function remove(
   { client, log }: Deps,
@@ -139,7 +139,10 @@ async function removeFinalizer(client: ApiClient, item: Item, finalizer: string)
   });
 }
 
-/** @throws ApiError Conflict if the object is no longer as in `live` */
+/**
+ * Patches an object's metadata.
+ * @throws ApiError Conflict if the object is no longer as in `live`
+ */
 async function patch(
   client: ApiClient,
   { type, name, namespace }: Item,

@@ -17,7 +17,10 @@ export class CacheSyncGate {
     this.clock = clock;
   }
 
-  /** @param signal aborts when this list is no longer needed */
+  /**
+   * Holds the gate until a list has completed or timed out.
+   * @param signal aborts when this list is no longer needed
+   */
   expect(listed: Promise<void>, signal: AbortSignal): void {
     const settled = Promise.race([listed, sleep(this.clock, SYNC_TIMEOUT_MS, signal)]).then(
       () => void this.missing.delete(settled),

@@ -67,7 +67,7 @@ export class OwnerClassifier {
     return live?.metadata.uid === ref.uid ? stateOfExisting(toGraphItem(type, live)) : "absent";
   }
 
-  /** Returns undefined if the server has no such object. */
+  /** Reads an owner from the API server. Returns undefined if the server has no such object. */
   private async read(
     type: ResourceType<KubeObject>,
     name: string,

@@ -43,7 +43,9 @@ export class Monitors {
     this.gate.expect(this.extensions.discovered, context.signal);
   }
 
-  /** Returns undefined if no such kind is known at present. */
+  /**
+   * Looks up the resource type of a kind. Returns undefined if no such kind is known at present.
+   */
   typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
     return (
       findResourceType(apiVersion, kind) ??

@@ -358,7 +358,10 @@ function fromTotal(total: number, { value, averageValue }: MetricTarget, target:
   };
 }
 
-/** Upstream also uses this name for object metrics with a per-pod target. */
+/**
+ * Names an external metric in messages. Upstream also uses this name for object metrics with a
+ * per-pod target.
+ */
 const nameOfExternal = ({ name, selector }: { name: string; selector?: LabelSelector }) =>
   `external metric ${name}(${printed(selector)})`;
 

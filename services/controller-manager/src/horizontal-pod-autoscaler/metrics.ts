@@ -151,7 +151,10 @@ export class MetricsSource {
     );
   }
 
-  /** @param unserved the message for the case that no server has this API */
+  /**
+   * Reads a list from a metrics API.
+   * @param unserved the message for the case that no server has this API
+   */
   private async items<T>(
     api: "resource" | "custom" | "external",
     paths: string[],

@@ -15,9 +15,11 @@ export interface Target {
 export interface AutoscalerView {
   autoscaler: HorizontalPodAutoscaler;
   target: Target | { failure: string };
-  /** Undefined if the target's replica count decides without metrics. */
+  /**
+   * The readings of the metrics. Undefined if the target's replica count decides without metrics.
+   */
   readings?: Readings;
-  /** Undefined if this manager sees the autoscaler for the first time. */
+  /** The autoscaler's history. Undefined if this manager sees the autoscaler for the first time. */
   history: History | undefined;
   /** Value of --horizontal-pod-autoscaler-downscale-stabilization. */
   downWindowMs: number;
@@ -34,7 +36,7 @@ export interface Resize {
 export interface AutoscalerPlan {
   status: Status;
   events: PendingEvent[];
-  /** Undefined as long as the target has never been read. */
+  /** The autoscaler's updated history. Undefined as long as the target has never been read. */
   history: History | undefined;
   /** The rescale of the target, if one is needed. `planResized` adds its result to the plan. */
   resize?: Resize;

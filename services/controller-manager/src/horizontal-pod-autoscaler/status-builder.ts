@@ -30,6 +30,7 @@ export class StatusBuilder {
   }
 
   /**
+   * Sets the replica counts and metrics in the status.
    * @param desired undefined if the desired replica count is unknown and the status keeps its old
    *   one
    */

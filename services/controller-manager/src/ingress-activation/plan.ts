@@ -16,7 +16,10 @@ export type ActivationStep =
   | { kind: "wait"; restMs: number }
   | { kind: "scale"; replicas: number };
 
-/** @param unusedMs for how long nothing has needed the Deployment; undefined if something does */
+/**
+ * Decides whether to scale the Deployment up or down.
+ * @param unusedMs for how long nothing has needed the Deployment; undefined if something does
+ */
 export function planActivation(
   { metadata, spec }: Deployment,
   unusedMs: number | undefined,

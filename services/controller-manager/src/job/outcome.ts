@@ -80,8 +80,8 @@ function byLimits(view: JobView): Outcome | undefined {
 }
 
 /**
- * With the restart policy OnFailure the pod itself never fails, so the restarts of its containers
- * count instead.
+ * Returns whether container restarts have used up the backoff limit. With the restart policy
+ * OnFailure the pod itself never fails, so the restarts of its containers count instead.
  */
 function pastBackoffLimitOnFailure({ spec }: Job, pods: Pod[], backoffLimit: number): boolean {
   if (spec.template.spec?.restartPolicy !== "OnFailure") return false;

@@ -11,7 +11,7 @@ import {
 import { PROVISIONER } from "./provision.ts";
 
 export interface Expansion {
-  /** Undefined if the volume already has the requested size. */
+  /** The expanded volume. Undefined if the volume already has the requested size. */
   volume?: PersistentVolume;
   claim: PersistentVolumeClaim;
   /** Whether the kubelet still has to grow a file system. It then updates the claim's capacity. */

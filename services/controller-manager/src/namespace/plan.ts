@@ -20,7 +20,7 @@ export interface Findings {
 
 interface ConditionUpdate {
   type: string;
-  /** Undefined if nothing is wrong. */
+  /** What is wrong, or undefined if nothing is. */
   problem: string | undefined;
   bad: string;
   good: [reason: string, message: string];

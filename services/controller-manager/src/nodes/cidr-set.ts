@@ -29,6 +29,7 @@ export class CidrSet {
   private next = 0;
 
   /**
+   * Divides the cluster CIDR into subnets for nodes.
    * @throws Error if the node mask doesn't fit the cluster CIDR, or if there are too many subnets
    */
   constructor(clusterCidr: IpRange, nodeMaskSize: number) {

@@ -3,7 +3,10 @@ import type { EventRecorder, Informer } from "@flotilla/client";
 
 /** Records events when nodes are registered or removed, and when they become NotReady. */
 export function recordNodeEvents(recorder: EventRecorder, nodes: Informer<Node>): void {
-  /** As upstream, the node's name serves as the uid, which `kubectl describe node` searches for. */
+  /**
+   * Records an event for a node. As upstream, the node's name serves as the uid, which `kubectl
+   * describe node` searches for.
+   */
   const recordEvent = ({ metadata: { name } }: Node, reason: string, message: string) => {
     recorder.event(
       { kind: "Node", apiVersion: "v1", name, uid: name },

@@ -42,8 +42,8 @@ const byEvictionAndCreation = (a: Pod, b: Pod): number =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
 
 /**
- * The kubelet of a ready node still runs its pods, so they must not vanish before it has stopped
- * them.
+ * Returns whether a node is not ready and has the out-of-service taint. The kubelet of a ready node
+ * still runs its pods, so they must not vanish before it has stopped them.
  */
 const isOutOfService = (node: Node | undefined): boolean =>
   !isConditionTrue(node?.status?.conditions, "Ready") && hasOutOfServiceTaint(node);

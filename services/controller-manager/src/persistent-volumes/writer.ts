@@ -64,6 +64,7 @@ export class BindingWriter {
   }
 
   /**
+   * Writes a claim's status.
    * @param volume the volume to which the claim is bound; its size and access modes are copied to
    *   the claim
    */

@@ -55,7 +55,7 @@ const byReadiness = (a: Pod, b: Pod): number =>
   Number(isPodReady(a)) - Number(isPodReady(b));
 const byRestarts = (a: Pod, b: Pod): number =>
   restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
-/** An unknown time (NaN) counts as the latest. */
+/** Compares times, latest first. An unknown time (NaN) counts as the latest. */
 const laterFirst = (aMs: number, bMs: number): number =>
   bMs - aMs || Number(Number.isNaN(bMs)) - Number(Number.isNaN(aMs));
 

@@ -108,8 +108,8 @@ function releases(
 }
 
 /**
- * A pod uses less when it is terminal, when its containers are resized, and when it moves to quotas
- * of another scope.
+ * Returns whether an update of a pod may free quota. A pod uses less when it is terminal, when its
+ * containers are resized, and when it moves to quotas of another scope.
  */
 function podReleases(pod: Pod, old: Pod): boolean {
   const sizeKey = ({ status }: Pod) =>
@@ -125,7 +125,10 @@ function podReleases(pod: Pod, old: Pod): boolean {
   );
 }
 
-/** If an expansion is reverted, the claim uses less only once its status is updated. */
+/**
+ * Serializes the fields of a claim that affect quota. If an expansion is reverted, the claim uses
+ * less only once its status is updated.
+ */
 const usageKey = (claim: PersistentVolumeClaim): string =>
   JSON.stringify([
     claim.spec?.resources,

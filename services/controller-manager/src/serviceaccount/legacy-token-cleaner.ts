@@ -46,7 +46,10 @@ export function startLegacyTokenCleaner(
     },
   });
 
-  /** @throws Error if the ConfigMap is missing or malformed. The reconciler then retries. */
+  /**
+   * Returns the day since which the use of tokens has been tracked.
+   * @throws Error if the ConfigMap is missing or malformed. The reconciler then retries.
+   */
   async function trackedSinceDay(): Promise<string> {
     const { data } = await client.get(ConfigMaps, TRACKING, { namespace: "kube-system" });
     const since = data?.["since"];
@@ -86,7 +89,10 @@ export function startLegacyTokenCleaner(
     );
   }
 
-  /** A failed update of one token must not block the others. It is retried the next day. */
+  /**
+   * Returns an error handler that only logs. A failed update of one token must not block the
+   * others. It is retried the next day.
+   */
   function skip({ metadata }: Secret) {
     return (error: Error) =>
       log.warn("can't clean up a service account token", {

@@ -9,12 +9,18 @@ import { isNamespaceTerminating } from "@flotilla/controller";
 export class FailedWrites {
   private readonly overwritten = new WeakSet<object>();
 
-  /** @param cached the informer's object that a write has replaced or deleted */
+  /**
+   * Remembers that a cached object is outdated.
+   * @param cached the informer's object that a write has replaced or deleted
+   */
   markOverwritten(cached: object): void {
     this.overwritten.add(cached);
   }
 
-  /** @param cached the informer's object that the write was based on, unless it was a create */
+  /**
+   * Returns whether a failed write should be reported.
+   * @param cached the informer's object that the write was based on, unless it was a create
+   */
   shouldReport(error: unknown, cached: object | undefined): boolean {
     if (isNamespaceTerminating(error)) return false;
     const isStale = cached !== undefined && this.overwritten.has(cached);

@@ -135,8 +135,8 @@ export function sliceOwner(slice: {
 }
 
 /**
- * An owner that is being deleted gets no new slices. Its foreground deletion would have to wait for
- * each of them.
+ * Returns the writes that are allowed for this owner. An owner that is being deleted gets no new
+ * slices. Its foreground deletion would have to wait for each of them.
  */
 export function allowedFor(
   owner: { metadata: { deletionTimestamp?: string } } | undefined,

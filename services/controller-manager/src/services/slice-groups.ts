@@ -66,7 +66,10 @@ export function groupsOfService(
   });
 }
 
-/** Pods and Endpoints may spell an IPv6 address in any way, but slices must have its short form. */
+/**
+ * Returns the canonical form of an address. Pods and Endpoints may spell an IPv6 address in any
+ * way, but slices must have its short form.
+ */
 function canonical(ip: string): string {
   const address = ip.includes(":") ? parseIp(ip) : undefined;
   return address ? formatIp(address) : ip;

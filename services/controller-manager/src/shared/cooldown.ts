@@ -1,4 +1,7 @@
-/** With fewer objects, a reconciliation is too cheap to be worth delaying. */
+/**
+ * The number of objects from which the cooldown applies. With fewer objects, a reconciliation is
+ * too cheap to be worth delaying.
+ */
 const MIN_OBJECTS = 20;
 const MS_PER_OBJECT = 3;
 const MAX_MS = 1_000;

@@ -10,7 +10,7 @@ export interface TypeHandler {
  * version.
  */
 export abstract class DynamicTypes {
-  /** By resource and group, such as "widgets.example.com". */
+  /** The resource types by resource and group, such as "widgets.example.com". */
   private readonly types = new Map<string, ResourceType<KubeObject>>();
   private readonly handlers: TypeHandler[] = [];
 

@@ -17,7 +17,10 @@ import { claim } from "./claim.ts";
 import { ownedOrOrphaned } from "./indexes.ts";
 import { tolerateNotFoundOrConflict } from "./tolerate-errors.ts";
 
-/** Longer names are truncated to leave space for the hash. */
+/**
+ * Maximum length of the prefix of a revision's name. Longer names are truncated to leave space for
+ * the hash.
+ */
 const MAX_PREFIX_CHARS = 223;
 
 interface Owner {

@@ -52,7 +52,10 @@ export class JwtTokens {
   private readonly valid = new Map<string, { authInfo: AuthInfo; expiresMs: number }>();
   private readonly pending = new Map<string, Promise<AuthInfo | undefined>>();
 
-  /** @throws Error if the method is unknown, or its key is missing or of the wrong type */
+  /**
+   * Loads the keys for the signing method.
+   * @throws Error if the method is unknown, or its key is missing or of the wrong type
+   */
   constructor(clock: Clock, options: JwtOptions) {
     this.clock = clock;
     this.method = options.method;
@@ -60,7 +63,10 @@ export class JwtTokens {
     this.keys = loadKeys(options);
   }
 
-  /** @throws Error if this member has no private key */
+  /**
+   * Signs a token for a user.
+   * @throws Error if this member has no private key
+   */
   async issue({ user, revision }: AuthInfo): Promise<string> {
     if (!this.keys.signing) {
       throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");

@@ -44,7 +44,10 @@ export class Passwords {
     this.cost = cost;
   }
 
-  /** @throws RpcError if too many passwords are waiting */
+  /**
+   * Hashes a password with bcrypt.
+   * @throws RpcError if too many passwords are waiting
+   */
   hash(password: string): Promise<string> {
     // bcrypt's base64 alphabet has "." instead of "+".
     const salt = Buffer.from(this.random.bytes(SALT_BYTES)).toString("base64").replaceAll("+", ".");
@@ -55,8 +58,8 @@ export class Passwords {
   }
 
   /**
-   * A hash that is malformed or too costly, which a restored snapshot may contain, matches no
-   * password.
+   * Returns whether a password matches a hash. A hash that is malformed or too costly, which a
+   * restored snapshot may contain, matches no password.
    * @throws RpcError if too many passwords are waiting
    */
   async matches(password: string, hash: string): Promise<boolean> {

@@ -49,7 +49,10 @@ export function parseTokenSpec(text: string): TokenSpec {
   };
 }
 
-/** @throws Error if a key file cannot be read or doesn't fit the method */
+/**
+ * Creates the token provider of --auth-token.
+ * @throws Error if a key file cannot be read or doesn't fit the method
+ */
 export function createTokens(
   spec: TokenSpec,
   simpleTtlSeconds: number,

@@ -35,7 +35,10 @@ export class AuthStore {
   /** Caches each user's merged permissions. Entries are computed on first use after a change. */
   private readonly permissionCache = new Map<string, RangePermissions>();
 
-  /** @throws RpcError: permission denied, user name is empty, or revision of auth store is old */
+  /**
+   * Checks that the user may read a range.
+   * @throws RpcError: permission denied, user name is empty, or revision of auth store is old
+   */
   requireRead(authInfo: AuthInfo, range: KeyRange): void {
     this.require(authInfo, range, "read");
   }

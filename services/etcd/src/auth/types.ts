@@ -20,7 +20,7 @@ export interface User {
 
 export interface Role {
   readonly name: string;
-  /** Sorted by key. */
+  /** The role's permissions, sorted by key. */
   readonly permissions: readonly Permission[];
 }
 

@@ -33,7 +33,10 @@ const NAMES = new Map<number, CommandKind>(
   Object.entries(COMMANDS).map(([name, n]) => [n, name as CommandKind]),
 );
 
-/** @throws Error if this version doesn't know the command */
+/**
+ * Returns the kind of command that a number in the log stands for.
+ * @throws Error if this version doesn't know the command
+ */
 export function toCommandKind(n: number): CommandKind {
   const kind = NAMES.get(n);
   if (!kind) {

@@ -221,6 +221,7 @@ export const toRangeCommand = (request: Buffer) => decodeRange(new Reader(reques
 export const toPutCommand = (request: Buffer) => decodePut(new Reader(request));
 export const toDeleteCommand = (request: Buffer) => decodeDelete(new Reader(request));
 /**
+ * Decodes a transaction request.
  * @param maxSize the most comparisons and operations at all levels together. Entries of the log
  *   have been checked already
  */

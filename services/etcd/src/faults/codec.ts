@@ -67,7 +67,7 @@ function linkOf(link: pb.LinkFault): LinkFault {
   };
 }
 
-/** A clock may run at half to twice its normal rate. */
+/** Validates and converts clock faults. A clock may run at half to twice its normal rate. */
 function clockOf({ offsetMs, driftPpm }: pb.ClockFaults): ClockFaults {
   if (driftPpm < -500_000 || driftPpm > 1_000_000) {
     throw new WireError(`drift_ppm: must be between -500000 and 1000000, not ${driftPpm}`);

@@ -10,6 +10,7 @@ export interface ResponseSink {
   /** Backpressure: true while the client reads too slowly. */
   readonly full: boolean;
   /**
+   * Sends a part of the response.
    * @param httpCode the HTTP status. It only takes effect on the first call, which sends the
    *   headers
    */

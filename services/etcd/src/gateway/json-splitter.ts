@@ -17,7 +17,10 @@ export class JsonSplitter {
     this.maxChars = maxChars;
   }
 
-  /** @throws RpcError if an object is too long, or something other than an object begins */
+  /**
+   * Consumes a chunk, and calls `onText` for each complete object.
+   * @throws RpcError if an object is too long, or something other than an object begins
+   */
   push(chunk: Uint8Array, onText: (text: string) => void): void {
     this.text += this.decoder.decode(chunk, { stream: true });
 

@@ -21,14 +21,20 @@ import { ETCD_DESCRIPTORS } from "@flotilla/rpc/etcd/descriptors";
 export interface JsonMethod {
   readonly path: string;
   readonly streaming: boolean;
-  /** @throws RpcError if the text isn't a valid message */
+  /**
+   * Converts a request from JSON to Protobuf.
+   * @throws RpcError if the text isn't a valid message
+   */
   encode(json: string): Uint8Array;
   decode(message: Uint8Array): unknown;
 }
 
 let registry: FileRegistry | undefined;
 
-/** @param path the method's path in gRPC, such as "/etcdserverpb.KV/Range" */
+/**
+ * Returns the JSON codec of a method.
+ * @param path the method's path in gRPC, such as "/etcdserverpb.KV/Range"
+ */
 export function jsonMethod(path: string): JsonMethod {
   registry ??= createFileRegistry(
     fromBinary(FileDescriptorSetSchema, Buffer.from(ETCD_DESCRIPTORS, "base64")),

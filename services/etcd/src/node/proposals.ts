@@ -168,7 +168,10 @@ export class Proposals {
     }
   }
 
-  /** @param explain returns the error for a proposal that was submitted at `startMs`, and sent */
+  /**
+   * Fails the proposals whose deadline has passed.
+   * @param explain returns the error for a proposal that was submitted at `startMs`, and sent
+   */
   expire(nowMs: number, explain: (startMs: number) => Error): void {
     for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs)) {
       this.fail(p, rpcError(p.kind === "normal" ? "notProposed" : "timeout"));

@@ -501,7 +501,10 @@ export class Replica {
     }
   }
 
-  /** Like etcd's adjustTicks, this waits for two peers, unless there are none. */
+  /**
+   * Shortens the first election timeout after a start. Like etcd's adjustTicks, this waits for two
+   * peers, unless there are none.
+   */
   private maybeAdvanceTicks(): void {
     if (this.headStart !== "advance") return;
     const peers = this.node.conf.voters.filter((id) => id !== this.self);

@@ -26,7 +26,10 @@ export class Ticker {
     this.lastMs = clock.monotonic();
   }
 
-  /** @param tick called with the number of ticks that have passed, and with their time */
+  /**
+   * Starts ticking.
+   * @param tick called with the number of ticks that have passed, and with their time
+   */
   start(
     node: { readonly leaderless: boolean },
     tick: (ticks: number, passedMs: number) => void,

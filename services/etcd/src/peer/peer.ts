@@ -104,7 +104,7 @@ export class Peer {
     return this.state.kind === "up" ? this.state.connection : undefined;
   }
 
-  /** Returns false if the messages were dropped. */
+  /** Sends messages to the peer. Returns false if the messages were dropped. */
   send(messages: readonly Message[]): boolean {
     if (this.state.kind !== "up" || this.state.stream.waitingBytes > MAX_QUEUED_BYTES) {
       this.traffic.failures++;
@@ -227,7 +227,7 @@ export class Peer {
 export interface PeerOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Called for each new connection, because certificates may change. */
+  /** Returns the TLS options. Called for each new connection, because certificates may change. */
   readonly tls: () => TlsOptions | undefined;
   /** Part of the shortcut `early-election`. */
   readonly reconnectsEarly?: boolean;

@@ -174,7 +174,10 @@ export function revisionKey(main: number, sub: number): Buffer {
   return out;
 }
 
-/** @throws Error if the key isn't a revision */
+/**
+ * Decodes the key of a revision.
+ * @throws Error if the key isn't a revision
+ */
 export function readRevisionKey(key: Buffer): { main: number; sub: number; tombstone: boolean } {
   const tombstone = key.length === REVISION_BYTES + 1 && key[REVISION_BYTES] === TOMBSTONE;
   if (

@@ -121,7 +121,10 @@ function takesNext(arg: string | undefined): boolean {
   return name !== undefined && FLAGS[name]?.type !== "bool";
 }
 
-/** @throws Error with etcdctl's message */
+/**
+ * Reads a snapshot file.
+ * @throws Error with etcdctl's message
+ */
 export function readSnapshot(path: string): Buffer {
   try {
     return readFileSync(path);

@@ -163,8 +163,8 @@ export class Administrator {
   }
 
   /**
-   * A lost disk can only be detected if all others know the data directory id, and they must form a
-   * quorum without it.
+   * Returns whether a member may lose its disk. A lost disk can only be detected if all others know
+   * the data directory id, and they must form a quorum without it.
    */
   private isReplaceable(id: number): boolean {
     const others = this.deps.members.filter((m) => m.kind !== "removed" && m.id !== id);

@@ -12,8 +12,8 @@ export interface NemesisDeps extends AdministratorDeps {
 
 const EVERY_MS = 50;
 /**
- * After a longer pause the peers would close their connections, which this simulation doesn't model
- * for paused processes.
+ * The shortest and longest pause. After a longer pause the peers would close their connections,
+ * which this simulation doesn't model for paused processes.
  */
 const PAUSE_MS = [20, 4000] as const;
 /** How long one event loop iteration takes in a busy process. */

@@ -23,6 +23,7 @@ export interface Disk {
 
 export interface DiskFile {
   /**
+   * Appends data to the file.
    * @param zerosBytes how much zero padding may be preallocated after the data, if there is space.
    *   Later appends overwrite it, so the file doesn't grow then. Padding may remain if the file
    *   isn't closed

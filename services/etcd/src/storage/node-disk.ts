@@ -25,13 +25,14 @@ const syncAll = promisify(fsync);
 const syncData = promisify(fdatasync);
 
 /**
- * On Linux, a write to a file that was opened with O_DSYNC is as safe as a write followed by
- * fdatasync, see open(2). Node then waits for its thread pool once instead of twice. On macOS such
- * a write may stay in the disk's own cache.
+ * Returns whether O_DSYNC can replace fdatasync. On Linux, a write to a file that was opened with
+ * O_DSYNC is as safe as a write followed by fdatasync, see open(2). Node then waits for its thread
+ * pool once instead of twice. On macOS such a write may stay in the disk's own cache.
  */
 const hasSyncingWrites = () => platform() === "linux";
 
 /**
+ * Returns a Disk that uses the real file system.
  * @param options `syncs: false` leaves it to the kernel when data reaches the disk
  *   (--unsafe-no-fsync)
  */
@@ -67,8 +68,8 @@ export function nodeDisk({ syncs = true } = {}): Disk {
 }
 
 /**
- * File descriptors are reused after close. So every in-flight operation must complete first, or it
- * would corrupt another file.
+ * Wraps a file descriptor as a DiskFile. File descriptors are reused after close. So every
+ * in-flight operation must complete first, or it would corrupt another file.
  * @param syncing the same file, opened with O_DSYNC
  */
 function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): DiskFile {
@@ -123,7 +124,9 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
   };
 }
 
-/** A new or renamed file is durable only after its directory has been fsynced. */
+/**
+ * Syncs a directory. A new or renamed file is durable only after its directory has been fsynced.
+ */
 async function syncDirectory(path: string): Promise<void> {
   const fd = openSync(path, "r");
   try {

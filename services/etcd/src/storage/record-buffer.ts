@@ -2,7 +2,8 @@ import { RECORD_HEADER_BYTES, sealRecord } from "./record.ts";
 
 const FIRST_BYTES = 64 << 10;
 /**
- * A larger buffer is released after use, so that a few large writes don't occupy memory forever.
+ * Maximum size of a buffer that is reused. A larger buffer is released after use, so that a few
+ * large writes don't occupy memory forever.
  */
 const MAX_KEPT_BYTES = 4 << 20;
 

@@ -30,8 +30,8 @@ const ENTRY_HEADER_BYTES = 17;
 /** A small write that grows its segment preallocates this much zero padding. */
 const ZEROS_BYTES = 256 << 10;
 /**
- * Larger writes get no padding, because few of them would fit into it, and each byte would be
- * written twice.
+ * Maximum size of a write that gets padding. Larger writes get no padding, because few of them
+ * would fit into it, and each byte would be written twice.
  */
 const MAX_SMALL_WRITE_BYTES = 8 << 10;
 

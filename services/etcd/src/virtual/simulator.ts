@@ -12,8 +12,8 @@ interface Event {
 export type FlushMicrotasks = () => Promise<void>;
 
 /**
- * A fixed number of rounds keeps the order of long promise chains reproducible. etcd needs no more
- * than these.
+ * Runs pending microtasks. A fixed number of rounds keeps the order of long promise chains
+ * reproducible. etcd needs no more than these.
  */
 const flushSomeMicrotasks: FlushMicrotasks = async () => {
   for (let i = 0; i < 6; i++) await undefined;
@@ -180,8 +180,8 @@ export interface ClockFault {
 }
 
 /**
- * Node's timers wait at least a millisecond. Without this, a component that waits for a tiny
- * remainder would spin forever.
+ * The shortest delay of a timer. Node's timers wait at least a millisecond. Without this, a
+ * component that waits for a tiny remainder would spin forever.
  */
 const MIN_TIMER_MS = 1;
 

@@ -67,7 +67,10 @@ class Search {
   private readonly claims: readonly ClaimState[];
   private readonly snapshot: DeviceSnapshot;
   private readonly pools: readonly Pool[];
-  /** Only this node. A device with `bindsToNode` can't be used elsewhere once it is allocated. */
+  /**
+   * A selection of only this node. A device with `bindsToNode` can't be used elsewhere once it is
+   * allocated.
+   */
   private readonly here: PooledDevice["nodeSelection"];
 
   private readonly suitable = new Map<Option, Candidate[]>();
@@ -156,8 +159,8 @@ class Search {
   }
 
   /**
-   * An administrator can have the devices of other claims. Other requests of the same pod don't get
-   * the administrator's devices.
+   * Returns whether a device is already taken. An administrator can have the devices of other
+   * claims. Other requests of the same pod don't get the administrator's devices.
    */
   private isOccupied(state: ClaimState, option: Option, pooled: PooledDevice): boolean {
     if (option.adminAccess) return state.taken.some((one) => one.pooled === pooled);

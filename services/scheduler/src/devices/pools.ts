@@ -12,7 +12,7 @@ type NodeSelector = NonNullable<ResourceSlice["spec"]["nodeSelector"]>;
 
 /** A device with its pool and the nodes that can access it. */
 export interface PooledDevice {
-  /** "driver/pool/device", which is unique. */
+  /** The device's unique ID, as "driver/pool/device". */
   id: string;
   driver: string;
   pool: string;

@@ -10,7 +10,7 @@ type Exactly = NonNullable<Request["exactly"]>;
 
 /** One way to satisfy a request: the request itself, or one of its `firstAvailable`. */
 export interface Option extends Exactly {
-  /** "request", or "request/subrequest". */
+  /** The option's name, as "request" or "request/subrequest". */
   fullName: string;
   /** What messages call the claim to which the request belongs. */
   owner: string;
@@ -74,7 +74,10 @@ export const selectsDevice = (
   pooled: PooledDevice,
 ): boolean => isOfClass(pooled, deviceClass) && matches(selectors, pooled, owner);
 
-/** @throws Error if a selector fails */
+/**
+ * Returns whether a class's selectors accept a device.
+ * @throws Error if a selector fails
+ */
 export const isOfClass = (pooled: PooledDevice, { metadata, spec }: DeviceClass): boolean =>
   matches(spec.selectors, pooled, `class ${metadata.name}`);
 

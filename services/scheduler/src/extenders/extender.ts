@@ -9,7 +9,7 @@ import type { Preemption } from "../preempt.ts";
  * API, v1).
  */
 export interface Extender {
-  /** Its address, for log messages. */
+  /** The extender's address, for log messages. */
   readonly url: string;
   /** Whether scheduling continues without this extender if a call to it fails. */
   readonly ignorable: boolean;
@@ -28,7 +28,10 @@ export interface Extender {
   bind?(pod: Pod, nodeName: string): Promise<void>;
 }
 
-/** Extenders score from 0 to 10, while plugins score from 0 to 100. */
+/**
+ * The factor by which an extender's scores are multiplied. Extenders score from 0 to 10, while
+ * plugins score from 0 to 100.
+ */
 const SCALE = 10;
 
 interface FilterResult {
@@ -44,7 +47,10 @@ interface MetaVictims {
   NumPDBViolations?: number;
 }
 
-/** @param post sends a JSON body to a verb of the extender and resolves to its response */
+/**
+ * Creates the client of an extender.
+ * @param post sends a JSON body to a verb of the extender and resolves to its response
+ */
 export function createExtender(
   config: ExtenderDocument,
   post: (verb: string, body: unknown) => Promise<unknown>,

@@ -7,9 +7,7 @@ import { createExtender, type Extender } from "./extender.ts";
 
 type Tls = SecureContextOptions & { rejectUnauthorized?: boolean; servername?: string };
 
-/**
- * Longer responses are rejected. The list of all nodes of a large cluster has about ten megabytes.
- */
+/** Maximum size of a response. The list of all nodes of a large cluster has about ten megabytes. */
 const MAX_RESPONSE_BYTES = 64 << 20;
 
 /**

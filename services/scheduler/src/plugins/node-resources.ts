@@ -65,7 +65,8 @@ export const balancedAllocation: Plugin = {
 };
 
 /**
- * The balance changes by 50 points at most in either direction, so the scores range from 50 to 100.
+ * The score of a node whose balance the pod doesn't change. The balance changes by 50 points at
+ * most in either direction, so the scores range from 50 to 100.
  */
 const UNCHANGED_BALANCE = 0.75 * MAX_SCORE;
 

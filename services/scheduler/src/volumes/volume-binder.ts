@@ -124,7 +124,10 @@ export class VolumeBinder extends VolumeCatalog {
     }
   }
 
-  /** @throws Error if the binding can no longer succeed, so that the pod must be rescheduled */
+  /**
+   * Returns whether the binding has completed.
+   * @throws Error if the binding can no longer succeed, so that the pod must be rescheduled
+   */
   private isDone(
     { bindings, provisions }: VolumeChoice,
     { metadata }: Pod,
@@ -145,7 +148,10 @@ export class VolumeBinder extends VolumeCatalog {
     );
   }
 
-  /** @param checkUnbound throws if the claim, which isn't bound yet, will not be bound either */
+  /**
+   * Returns whether a claim is bound.
+   * @param checkUnbound throws if the claim, which isn't bound yet, will not be bound either
+   */
   private isBoundFor(
     known: PersistentVolumeClaim,
     node: Node,
@@ -180,7 +186,10 @@ export class VolumeBinder extends VolumeCatalog {
   }
 }
 
-/** A provisioner that gives up removes the annotation with the node. */
+/**
+ * Checks that the claim still selects the node. A provisioner that gives up removes the annotation
+ * with the node.
+ */
 function checkSelected(
   known: PersistentVolumeClaim,
   claim: PersistentVolumeClaim,

@@ -2,8 +2,9 @@ import { RegexBudget } from "@flotilla/api/custom/regex.ts";
 import { type Budget, CostError } from "@flotilla/cel";
 
 /**
- * Lower than in validation, because a match can't be interrupted, and admission can't move to the
- * validation thread: its expressions may call the authorizer.
+ * Maximum number of steps in matching regular expressions. It is lower than in validation, because
+ * a match can't be interrupted, and admission can't move to the validation thread: its expressions
+ * may call the authorizer.
  */
 const MAX_REGEX_STEPS = 3_000_000;
 

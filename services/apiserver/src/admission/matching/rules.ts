@@ -19,15 +19,15 @@ export interface Rule {
 const GROUP = "admissionregistration.k8s.io";
 
 /**
- * Admission configuration objects are exempt from webhooks and policies. Otherwise a broken one
- * could block its own fix.
+ * Returns whether the request bypasses webhooks and policies. Admission configuration objects are
+ * exempt from webhooks and policies. Otherwise a broken one could block its own fix.
  */
 export const isExempt = ({ definition }: AdmissionAttributes): boolean =>
   definition.group === GROUP;
 
 /**
- * Token and access reviews are also exempt from policies (but not from webhooks), so that a broken
- * policy can't lock out all users.
+ * Returns whether the request bypasses policies. Token and access reviews are also exempt from
+ * policies (but not from webhooks), so that a broken policy can't lock out all users.
  */
 export const isExemptFromPolicies = (attributes: AdmissionAttributes): boolean =>
   isExempt(attributes) || isReview(attributes);
@@ -48,8 +48,8 @@ export function ruleMatches(rule: Rule, attributes: AdmissionAttributes, view: V
 }
 
 /**
- * The pattern "pods" doesn't match subresources of pods. "pods/*" matches both the pods and their
- * subresources.
+ * Returns whether a rule's pattern matches a resource. The pattern "pods" doesn't match
+ * subresources of pods. "pods/*" matches both the pods and their subresources.
  */
 function resourceMatches(pattern: string, resource: string, subresource: string): boolean {
   const [name, sub = ""] = pattern.split("/") as [string, string?];

@@ -10,8 +10,8 @@ const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 const MASTERS = [Buffer.from("system:masters"), Buffer.from("system:masters", "utf16le").swap16()];
 
 /**
- * To approve a request, a user needs the verb `approve` on its signer, in addition to access to the
- * subresource `approval`.
+ * Authorizes the approval of CertificateSigningRequests. To approve a request, a user needs the
+ * verb `approve` on its signer, in addition to access to the subresource `approval`.
  */
 export function certificateApproval({ authorizer }: { authorizer: Authorizer }): AdmissionPlugin {
   return {
@@ -32,8 +32,8 @@ export function certificateApproval({ authorizer }: { authorizer: Authorizer }):
 }
 
 /**
- * To write the certificate or conditions through the status, a user needs the verb `sign` on its
- * signer.
+ * Authorizes the signing of CertificateSigningRequests. To write the certificate or conditions
+ * through the status, a user needs the verb `sign` on its signer.
  */
 export function certificateSigning({ authorizer }: { authorizer: Authorizer }): AdmissionPlugin {
   const conditions = ({ status }: CertificateSigningRequest) => status?.conditions ?? [];

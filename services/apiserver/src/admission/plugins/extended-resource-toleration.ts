@@ -2,8 +2,8 @@ import type { Pod } from "@flotilla/api";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 /**
- * Nodes with extended resources are often tainted to repel other pods. Pods that request the
- * resource get the matching toleration.
+ * Adds a toleration for each extended resource that a pod requests. Nodes with such resources are
+ * often tainted to repel other pods.
  */
 export function extendedResourceToleration(): AdmissionPlugin {
   return {

@@ -39,7 +39,7 @@ import { taintNodesByCondition } from "./taint-nodes-by-condition.ts";
 export interface AdmissionDeps extends WebhookDeps {
   store: EtcdStore;
   tolerations: { notReadySeconds: number; unreachableSeconds: number };
-  /** From the file of --admission-control-config-file. */
+  /** Plugin settings from the file of --admission-control-config-file. */
   settings: { podSecurity: PodSecuritySettings } | undefined;
 }
 

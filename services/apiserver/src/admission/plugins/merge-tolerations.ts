@@ -2,7 +2,10 @@ import type { PodSpec } from "@flotilla/api";
 
 type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 
-/** Merging is quadratic, so longer lists are only deduplicated. */
+/**
+ * Maximum number of tolerations that are compared with each other. Merging is quadratic, so longer
+ * lists are only deduplicated.
+ */
 const MAX_COMPARED = 500;
 
 /** Merges two lists, dropping each toleration that another one subsumes. */

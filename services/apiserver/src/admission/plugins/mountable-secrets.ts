@@ -37,7 +37,10 @@ export function unlistedSecret(
 const lists = (references: readonly { name?: string }[] = [], secret = ""): boolean =>
   references.some(({ name = "" }) => name === secret);
 
-/** As in upstream, Secrets in projected volumes don't count. */
+/**
+ * Lists the references to Secrets in a new pod. As in upstream, Secrets in projected volumes don't
+ * count.
+ */
 const usesAtStart = ({ volumes = [], initContainers, containers }: PodSpec): Use[] => [
   ...volumes
     .filter(({ secret }) => secret)

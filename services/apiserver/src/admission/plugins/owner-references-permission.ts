@@ -15,10 +15,11 @@ type Owner = NonNullable<KubeObject["metadata"]["ownerReferences"]>[number];
 const ALL_FINALIZERS = { group: "*", resource: "*", subresource: "finalizers", name: "*" };
 
 /**
- * An owner reference lets the garbage collector delete an object. So users who change the
- * references of an existing object must be allowed to delete it. With `blockOwnerDeletion`, the
- * object also delays the deletion of its owner. So users who set it must be allowed to update the
- * owner's finalizers (upstream's OwnerReferencesPermissionEnforcement).
+ * Authorizes changes of owner references. An owner reference lets the garbage collector delete an
+ * object. So users who change the references of an existing object must be allowed to delete it.
+ * With `blockOwnerDeletion`, the object also delays the deletion of its owner. So users who set it
+ * must be allowed to update the owner's finalizers (upstream's
+ * OwnerReferencesPermissionEnforcement).
  */
 export function ownerReferencesPermission({
   authorizer,

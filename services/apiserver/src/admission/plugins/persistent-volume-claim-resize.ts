@@ -5,7 +5,7 @@ import type { AdmissionPlugin } from "../plugin.ts";
 
 const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 
-/** A claim may only grow if it is bound and its class can expand volumes. */
+/** Rejects the expansion of a claim, unless it is bound and its class can expand volumes. */
 export function persistentVolumeClaimResize({ store }: { store: CacheReader }): AdmissionPlugin {
   return {
     name: "PersistentVolumeClaimResize",

@@ -16,7 +16,10 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 interface Change {
   pod: Pod;
   old: Pod;
-  /** @throws ApiError Forbidden if the pod's node doesn't exist */
+  /**
+   * Returns the pod's node.
+   * @throws ApiError Forbidden if the pod's node doesn't exist
+   */
   node(): Node;
   reject(why: string, cause?: string): never;
 }

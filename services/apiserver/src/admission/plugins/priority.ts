@@ -85,7 +85,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
   };
 }
 
-/** An update may omit the fields that this plugin set on creation. */
+/** Restores the fields that this plugin set on creation, if an update omits them. */
 function keepPriority(spec: PodSpec, { priority, preemptionPolicy }: Partial<PodSpec> = {}): void {
   if (priority !== undefined) spec.priority ??= priority;
   if (preemptionPolicy !== undefined) spec.preemptionPolicy ??= preemptionPolicy;

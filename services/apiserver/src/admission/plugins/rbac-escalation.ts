@@ -65,8 +65,8 @@ function isOnlyMutatingGcFields(object: KubeObject, old: KubeObject): boolean {
 }
 
 /**
- * Every update is checked, even one that only changes labels, since labels can add the role's rules
- * to an aggregated role.
+ * Checks that the user may grant a role's rules. Every update is checked, even one that only
+ * changes labels, since labels can add the role's rules to an aggregated role.
  */
 function checkRole(
   authorizer: Authorizer,

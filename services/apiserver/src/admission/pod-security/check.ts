@@ -40,7 +40,7 @@ export function listContainers({
 
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   count === 1 ? one : many;
-/** As in upstream, quotes inside of a name aren't escaped. */
+/** Quotes and joins names for a message. As in upstream, quotes inside of a name aren't escaped. */
 export const quoteNames = (names: Iterable<string>): string =>
   Array.from(names, (name) => `"${name}"`).join(", ");
 export const sortUnique = (values: Iterable<string>): string[] => [...new Set(values)].sort();

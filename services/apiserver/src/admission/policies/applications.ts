@@ -54,7 +54,7 @@ export interface Application<P extends Policy, B extends Binding, C extends Comp
 /** A policy that should apply to a request, but can't because of an error in its configuration. */
 export interface Misconfigured<P extends Policy, B extends Binding> {
   policy: P;
-  /** Undefined if the error is in the policy itself. */
+  /** The misconfigured binding, or undefined if the error is in the policy itself. */
   binding: B | undefined;
   error: string;
 }
@@ -169,7 +169,10 @@ export async function namesFor(
   };
 }
 
-/** Expressions don't see a namespace's type, field managers and owners. */
+/**
+ * Returns a namespace as CEL expressions see it. Expressions don't see a namespace's type, field
+ * managers and owners.
+ */
 function namespaceForCel({ metadata, spec = {}, status = {} }: KubeObject): object {
   const { managedFields: _, ownerReferences: __, ...visibleMetadata } = metadata;
   return { metadata: visibleMetadata, spec, status };

@@ -89,8 +89,8 @@ export function resourceQuota({
 }
 
 /**
- * The status of a claim reports what has happened to its volume already. So it is charged, but may
- * exceed a quota.
+ * Returns whether the request writes a claim's status. The status of a claim reports what has
+ * happened to its volume already. So it is charged, but may exceed a quota.
  */
 const isClaimStatus = ({ definition, subresource }: AdmissionAttributes): boolean =>
   subresource === "status" &&

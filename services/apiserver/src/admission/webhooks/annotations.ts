@@ -19,7 +19,7 @@ export interface Invocation {
   index: number;
 }
 
-/** The first value of a key wins, even if an update is retried. */
+/** Adds an audit annotation. The first value of a key wins, even if an update is retried. */
 function annotate(
   { annotations, rounds }: AdmissionAttributes,
   prefix: string,

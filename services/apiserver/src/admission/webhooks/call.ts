@@ -134,7 +134,10 @@ export async function excludeFromSli<T>(
   }
 }
 
-/** Unset lists and timestamps are sent as null wherever upstream does so. */
+/**
+ * Returns a copy of an object as webhooks receive it. Unset lists and timestamps are sent as null
+ * wherever upstream does so.
+ */
 const asSent = (view: ResourceDefinition, object: KubeObject | undefined) =>
   object && withNulls(view, cloneJson(object), false);
 

@@ -13,12 +13,15 @@ import { isExempt, matchedView, namespaceMatches, objectMatches } from "../match
 import { toVersionedObjects, type VersionedObjects } from "../matching/versioned-objects.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
-/** Validating webhooks have the same fields except for reinvocationPolicy. */
+/**
+ * The configuration of a webhook. Validating webhooks have the same fields except for
+ * reinvocationPolicy.
+ */
 export type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
 
 /** A webhook with its selectors and match conditions prepared. */
 export interface Hook {
-  /** Unique among all configurations of its kind. */
+  /** The webhook's ID, which is unique among all configurations of its kind. */
   id: string;
   configuration: string;
   name: string;

@@ -97,7 +97,10 @@ function problemOf(
   return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
 }
 
-/** Returns undefined if the patch has no operations. Go encodes such a patch as `null`. */
+/**
+ * Decodes the patch in a webhook's response. Returns undefined if the patch has no operations. Go
+ * encodes such a patch as `null`.
+ */
 function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unknown[] | undefined {
   if (!patch) return undefined;
   const undecodable = (why: string) =>

@@ -35,7 +35,10 @@ export class JwtAuthenticator {
   private providers: readonly Provider[] = [];
   private anonymous: AuthenticationDocument["anonymous"];
 
-  /** @throws ConfigFileError if the configuration is invalid */
+  /**
+   * Creates an authenticator from the settings.
+   * @throws ConfigFileError if the configuration is invalid
+   */
   constructor(
     deps: { clock: Clock; log: Logger; getJson?: GetJson },
     settings: AuthenticationSettings,

@@ -16,7 +16,7 @@ export interface JwtDocument {
     url: string;
     /** The address of the issuer's discovery document, if that isn't below `url`. */
     discoveryURL?: string;
-    /** PEM. Defaults to the system's root CAs. */
+    /** The issuer's CA certificates in PEM. Defaults to the system's root CAs. */
     certificateAuthority?: string;
     audiences: string[];
     audienceMatchPolicy?: string;
@@ -95,6 +95,9 @@ const SCHEMA = object(
 
 export const WHAT = "the authentication configuration";
 
-/** @throws ConfigFileError that names every field that is unknown or has a wrong type */
+/**
+ * Parses an AuthenticationConfiguration.
+ * @throws ConfigFileError that names every field that is unknown or has a wrong type
+ */
 export const parseAuthenticationDocument = (file: string): AuthenticationDocument =>
   readConfigFile(file, SCHEMA, WHAT);

@@ -95,7 +95,10 @@ export class Issuer {
     return claims;
   }
 
-  /** Returns undefined if none of the known keys has signed the token. */
+  /**
+   * Verifies a token and returns its claims. Returns undefined if none of the known keys has signed
+   * the token.
+   */
   private async payload(token: string): Promise<Claims | undefined> {
     const { alg = "", kid } = decodeProtectedHeader(token);
     if (!this.algorithms.includes(alg)) {
@@ -143,13 +146,13 @@ export class Issuer {
   }
 }
 
-/** Some of Google's tokens name it without "https://". */
+/** Returns a token's issuer. Some of Google's tokens name it without "https://". */
 const issuerOf = ({ iss }: Claims): unknown =>
   iss === "accounts.google.com" ? `https://${iss}` : iss;
 
 /**
- * Returns undefined for keys of a kind that Node doesn't know, since an issuer may publish keys for
- * other purposes too.
+ * Imports a JSON Web Key. Returns undefined for keys of a kind that Node doesn't know, since an
+ * issuer may publish keys for other purposes too.
  */
 function keyOf(jwk: JsonWebKey): Key | undefined {
   try {

@@ -11,6 +11,7 @@ import type {
 } from "./document.ts";
 
 /**
+ * Validates an AuthenticationConfiguration.
  * @param ownIssuers the issuers of service account tokens, whose tokens only this server may accept
  */
 export function validateAuthentication(

@@ -8,7 +8,10 @@ export interface TokenKey {
   algorithm: string;
 }
 
-/** @param pem a public key, a private key or a certificate */
+/**
+ * Loads a key that verifies tokens.
+ * @param pem a public key, a private key or a certificate
+ */
 export const verifyingKey = (pem: string): TokenKey => tokenKey(createPublicKey(pem));
 
 export const signingKey = (pem: string): TokenKey => ({

@@ -16,8 +16,8 @@ export interface LegacyToken {
 }
 
 /**
- * Returns undefined if the Secret or service account was deleted, or if the Secret now holds
- * another token.
+ * Finds the Secret and service account of a legacy token. Returns undefined if the Secret or
+ * service account was deleted, or if the Secret now holds another token.
  */
 export function findLegacy(
   store: Pick<CacheReader, "cache">,

@@ -170,8 +170,8 @@ export class ServiceAccountTokens {
   }
 
   /**
-   * On a cache miss, syncs the cache and retries, since the objects may have just been created
-   * through another API server.
+   * Looks up an object in the cache. On a cache miss, syncs the cache and retries, since the
+   * objects may have just been created through another API server.
    */
   private async find<T>(lookup: () => T | undefined): Promise<T | undefined> {
     const found = lookup();

@@ -152,7 +152,10 @@ const bytesOf = ({ body = "" }: Request): Uint8Array =>
 interface MeasureOptions {
   /** Called when only the measured request is left. */
   onReady?(): void;
-  /** With it, `blockMs` is that of a real server, but `cpuMs` is meaningless. */
+  /**
+   * The thread for expensive validations. With it, `blockMs` is that of a real server, but `cpuMs`
+   * is meaningless.
+   */
   validationThread?: ValidationThread;
 }
 

@@ -33,7 +33,10 @@ export interface Change {
   accept?: string;
 }
 
-/** Only the response to the last request matters. The others prepare it. */
+/**
+ * A sequence of requests that is sent to both servers. Only the response to the last request
+ * matters. The others prepare it.
+ */
 export interface Case {
   create: CreatedObject;
   changes: readonly Change[];
@@ -64,7 +67,7 @@ export interface RecordedCase extends Case {
   upstream: ApiResponse;
 }
 
-/** From the worst kind of difference to the most harmless one. */
+/** The kinds of differences, from the worst to the most harmless. */
 export const KINDS = [
   "only one accepts it",
   "stored or shown differently",
@@ -74,7 +77,9 @@ export const KINDS = [
 export type DifferenceKind = (typeof KINDS)[number];
 
 export interface Verdict {
-  /** Undefined if both responses match, except for allowed differences. */
+  /**
+   * How the responses differ. Undefined if both responses match, except for allowed differences.
+   */
   kind: DifferenceKind | undefined;
   /** The allowed differences that occurred. If there are none, the responses are identical. */
   allowed: readonly string[];
@@ -88,7 +93,8 @@ export interface Verdict {
 }
 
 /**
- * Both arguments may be recorded responses, normalized by `normal` in compare.ts.
+ * Compares the responses of both servers. Both arguments may be recorded responses, normalized by
+ * `normal` in compare.ts.
  * @param allowances the differences that are allowed
  */
 export function classify(

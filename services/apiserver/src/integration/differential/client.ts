@@ -5,7 +5,9 @@ import { readJson } from "@flotilla/base";
 import type { ApiResponse } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
-/** On a busy host, upstream's server is slow to become ready. */
+/**
+ * Maximum number of readiness probes. On a busy host, upstream's server is slow to become ready.
+ */
 const MAX_READY_ATTEMPTS = 3_000;
 
 /** Placeholder for the body if the server closed the connection without a response. */

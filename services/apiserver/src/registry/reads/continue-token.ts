@@ -23,7 +23,10 @@ export function encodeContinue({ revision, after }: ContinueToken): string {
   );
 }
 
-/** @throws ApiError BadRequest if this server didn't create the token */
+/**
+ * Decodes a continue token.
+ * @throws ApiError BadRequest if this server didn't create the token
+ */
 export function decodeContinue(text: string): ContinueToken {
   const { v, rv, start } = parse(text);
   if (v !== VERSION) throw invalid(`server does not recognize this encoded version ${v ?? ""}`);

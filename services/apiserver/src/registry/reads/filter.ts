@@ -23,7 +23,10 @@ export interface Filter {
   matches(entry: Entry): boolean;
 }
 
-/** @throws ApiError BadRequest if a selector can't be parsed */
+/**
+ * Creates the filter for a request's namespace, name and selectors.
+ * @throws ApiError BadRequest if a selector can't be parsed
+ */
 export function createFilter(
   def: ResourceDefinition,
   namespace: string,

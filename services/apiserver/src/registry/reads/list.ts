@@ -126,7 +126,10 @@ async function planOf(
   return { revision: revision ?? 0, exact, after: "", limit };
 }
 
-/** @throws ApiError Invalid */
+/**
+ * Validates the resourceVersionMatch of a list.
+ * @throws ApiError Invalid
+ */
 function checkMatch(query: URLSearchParams, match: string): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);

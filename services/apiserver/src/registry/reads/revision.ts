@@ -1,7 +1,7 @@
 import { apiError } from "@flotilla/api";
 
 /**
- * Returns undefined if there is no text.
+ * Parses a resource version. Returns undefined if there is no text.
  * @throws ApiError BadRequest if the text isn't a number
  */
 export function parseRevision(text: string | null | undefined): number | undefined {

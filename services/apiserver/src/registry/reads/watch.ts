@@ -22,7 +22,10 @@ interface Plan {
    */
   initial: boolean;
   bookmarks: boolean;
-  /** Only later events are sent. This is ignored if `initial` is true. */
+  /**
+   * The revision at which the watch starts. Only later events are sent. This is ignored if
+   * `initial` is true.
+   */
   revision: number;
   timeoutMs: number;
 }
@@ -70,7 +73,10 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
   };
 }
 
-/** @throws ApiError Invalid */
+/**
+ * Validates the resourceVersionMatch of a watch.
+ * @throws ApiError Invalid
+ */
 function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);

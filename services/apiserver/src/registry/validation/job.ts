@@ -26,7 +26,7 @@ export interface Job {
 
 export interface Verdict {
   warnings: string[];
-  /** Undefined if the object is valid. */
+  /** Why the object is rejected. Undefined if the object is valid. */
   rejection?: Status;
 }
 

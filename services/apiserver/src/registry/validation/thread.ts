@@ -25,6 +25,7 @@ export class ValidationThread {
   }
 
   /**
+   * Queues a validation and resolves to its verdict.
    * @param signal drops the job, or stops it if it has started
    * @throws ApiError Timeout, also after an abort; or the error with which the thread has crashed
    */

@@ -82,7 +82,10 @@ export function createInstead(
   return createObject(ctx, call, def, decoded, options);
 }
 
-/** @throws ApiError without a reason if the version isn't a number */
+/**
+ * Checks the resource version of a new object.
+ * @throws ApiError without a reason if the version isn't a number
+ */
 export function checkVersion({ resourceVersion }: ObjectMeta): void {
   if (resourceVersion && !/^\d+$/.test(resourceVersion)) {
     throw errorWithoutReason(

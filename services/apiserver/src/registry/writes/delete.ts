@@ -146,7 +146,10 @@ function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
 
 const POLICIES = ["Foreground", "Background", "Orphan"];
 
-/** @throws ApiError Invalid */
+/**
+ * Validates DeleteOptions.
+ * @throws ApiError Invalid
+ */
 export function checkDeleteOptions(options: DeleteOptionsBody): void {
   const { orphanDependents, propagationPolicy: policy } = options;
   const errors = new FieldErrors();

@@ -61,7 +61,10 @@ export const mediaType = (contentType: string | undefined): string =>
     .trim()
     .toLowerCase();
 
-/** @throws ApiError UnsupportedMediaType */
+/**
+ * Returns the patch type of a Content-Type.
+ * @throws ApiError UnsupportedMediaType
+ */
 export function parsePatchType(contentType: string, def?: ResourceDefinition): PatchType {
   const type = TYPES[contentType];
   // Custom resources have no merge strategies.

@@ -156,7 +156,10 @@ async function changeOf(
   };
 }
 
-/** Clients sent a Scale, so the error is about a Scale and not about the scaled object. */
+/**
+ * Validates a Scale. Clients sent a Scale, so the error is about a Scale and not about the scaled
+ * object.
+ */
 function checkScale(
   def: ResourceDefinition,
   scale: KubeObject,

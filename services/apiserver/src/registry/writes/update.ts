@@ -240,7 +240,10 @@ async function attemptUpdate(
   return { result: entryReply(200, def, await toServedEntry(def, result.entry)), unchanged: false };
 }
 
-/** @param uid the UID that the client expects. The object has `actual` instead, or doesn't exist */
+/**
+ * Returns the error for a failed UID precondition.
+ * @param uid the UID that the client expects. The object has `actual` instead, or doesn't exist
+ */
 function uidMismatch(
   def: ResourceDefinition,
   name: string,

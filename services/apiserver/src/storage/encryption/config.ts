@@ -6,8 +6,8 @@ import { aesCbc, aesGcm, IDENTITY, type Provider } from "./provider.ts";
 /** The encryption providers for some resources. The first one encrypts new values. */
 export interface Rule {
   /**
-   * Such as "secrets", "widgets.example.com", "*.apps", "*." (all of the core group) or "*.*" (all
-   * resources).
+   * The resources to encrypt, such as "secrets", "widgets.example.com", "*.apps", "*." (all of the
+   * core group) or "*.*" (all resources).
    */
   readonly resources: readonly string[];
   readonly providers: readonly Provider[];

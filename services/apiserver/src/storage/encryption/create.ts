@@ -19,7 +19,7 @@ export interface Encryption {
 }
 
 /**
- * Returns undefined if there is no configuration.
+ * Sets up encryption at rest. Returns undefined if there is no configuration.
  * @throws Error if the configuration is invalid, since the server would otherwise store secrets
  *   unencrypted
  */

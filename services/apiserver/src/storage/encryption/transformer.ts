@@ -50,7 +50,10 @@ export class Transformer {
     return Buffer.concat([Buffer.from(provider.prefix), provider.seal(value, Buffer.from(key))]);
   }
 
-  /** @throws ApiError InternalError if no provider can decrypt the value */
+  /**
+   * Decrypts a stored value.
+   * @throws ApiError InternalError if no provider can decrypt the value
+   */
   open(storageResource: string, key: string, value: Buffer): Opened {
     const providers = this.providersOf(storageResource);
     for (const [index, provider] of providers.entries()) {

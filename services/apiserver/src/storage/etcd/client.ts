@@ -65,7 +65,10 @@ export function isTooLarge(error: unknown): boolean {
   return code === Code.RESOURCE_EXHAUSTED && message.includes("message larger than max");
 }
 
-/** Timeouts are whole seconds, because the channel caches its headers by timeout. */
+/**
+ * Rounds a timeout up. Timeouts are whole seconds, because the channel caches its headers by
+ * timeout.
+ */
 const roundUpToSeconds = (durationMs: number): number => Math.ceil(durationMs / 1000) * 1000;
 
 /** As the end of a range, this means that the range has no upper limit. */
@@ -109,7 +112,10 @@ export class EtcdClient {
     return this.call(KVService.range, request).then((r) => r.response);
   }
 
-  /** @throws RpcError CANCELLED if `signal` aborts. The write may still be applied then */
+  /**
+   * Runs a transaction.
+   * @throws RpcError CANCELLED if `signal` aborts. The write may still be applied then
+   */
   txn(
     request: TxnRequest,
     signal?: AbortSignal,
@@ -216,8 +222,8 @@ export class EtcdClient {
   }
 
   /**
-   * A single failed member is logged only for debugging. If all members fail, a warning is logged,
-   * but not for every request.
+   * Logs a failed attempt. A single failed member is logged only for debugging. If all members
+   * fail, a warning is logged, but not for every request.
    */
   private report(attempts: number, endpoint: string, why: string): void {
     if (attempts < this.endpoints.length) {

@@ -16,7 +16,7 @@ export interface EndpointConfig {
   failover?: boolean;
   /** Opens the connections. By default they use real sockets. */
   dial?: Dial | undefined;
-  /** Without it, the backoff has no jitter. */
+  /** The source of randomness. Without it, the backoff has no jitter. */
   random?: Random;
   tracer?: Tracer | undefined;
 }

@@ -1,7 +1,10 @@
 // Errors for reads at a future or compacted revision.
 import { type ApiError, apiError } from "@flotilla/api";
 
-/** Clients know this error by its cause, and then relist without a version. */
+/**
+ * Returns the error for a resource version that is in the future. Clients know this error by its
+ * cause, and then relist without a version.
+ */
 export const tooLargeVersion = (revision: number, current: number): ApiError =>
   apiError("Timeout", `Timeout: Too large resource version: ${revision}, current: ${current}`, {
     causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],

@@ -82,7 +82,10 @@ export class Feed {
   private refusals: { firstMs: number; lastMs: number } | undefined;
   private probes: Timer | undefined;
   revision = 0;
-  /** False from 30 s after etcd has ended the watch for lack of a leader, until it accepts one. */
+  /**
+   * Whether etcd is believed to have a leader. False from 30 s after etcd has ended the watch for
+   * lack of a leader, until it accepts one.
+   */
   hasLeader = true;
 
   constructor(client: FeedClient, clock: Clock, log: Logger, sink: FeedSink) {

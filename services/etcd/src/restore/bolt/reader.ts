@@ -12,7 +12,7 @@ import {
   VERSION,
 } from "./format.ts";
 
-/** Real trees are never deeper than this, so a deeper one has a loop. */
+/** Maximum depth of a tree. Real trees are never deeper than this, so a deeper one has a loop. */
 const MAX_DEPTH = 64;
 
 interface Page {

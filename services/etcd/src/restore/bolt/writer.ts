@@ -43,7 +43,8 @@ interface Plan {
 const FREELIST_PAGE = 2;
 const ROOT_PAGE = 3;
 /**
- * Each branch needs at least two children, so that every level has fewer pages than the one below.
+ * Minimum number of children of a branch. Each branch needs at least two children, so that every
+ * level has fewer pages than the one below.
  */
 const MIN_CHILDREN = 2;
 const CHUNK_BYTES = 256 << 10;

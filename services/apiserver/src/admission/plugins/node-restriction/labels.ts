@@ -17,13 +17,13 @@ const KUBELET_LABELS = new Set([
 ]);
 const KUBELET_DOMAINS = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 /**
- * Administrators keep workloads away from untrusted nodes by labels of this domain, so a kubelet
- * may never set them.
+ * The domain of restricted node labels. Administrators keep workloads away from untrusted nodes by
+ * labels of this domain, so a kubelet may never set them.
  */
 const RESTRICTED_DOMAIN = "node-restriction.kubernetes.io";
 /**
- * Unlike upstream's, Flotilla's kubelet registers its node with a role label. It can't change that
- * label afterwards, nor delete its node to register again.
+ * The domain of node role labels. Unlike upstream's, Flotilla's kubelet registers its node with a
+ * role label. It can't change that label afterwards, nor delete its node to register again.
  */
 const ROLE_DOMAIN = "node-role.kubernetes.io";
 

@@ -122,8 +122,8 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
 }
 
 /**
- * A kubelet may only write the size in a claim's status, which it does after it has expanded the
- * volume.
+ * Checks a kubelet's write to a claim. A kubelet may only write the size in a claim's status, which
+ * it does after it has expanded the volume.
  */
 function checkClaim({ attributes, object, old, node, reject }: NodeWrite): void {
   const { operation, subresource } = attributes;
@@ -155,8 +155,8 @@ function withoutSize(claim: PersistentVolumeClaim): object {
 }
 
 /**
- * A kubelet may only publish the devices of its own node. The Node authorizer checks all requests
- * that name a slice.
+ * Checks a kubelet's write to a ResourceSlice. A kubelet may only publish the devices of its own
+ * node. The Node authorizer checks all requests that name a slice.
  */
 function checkSlice({ attributes, object, old, node, reject }: NodeWrite): void {
   const { operation } = attributes;
@@ -173,7 +173,7 @@ const KUBELET_SIGNERS = [
   "kubernetes.io/kube-apiserver-client-kubelet",
 ];
 
-/** A kubelet may not request certificates for another node's identity. */
+/** Rejects a kubelet's request for a certificate with another node's identity. */
 function checkCertificateRequest({ attributes, object, node, reject }: NodeWrite): void {
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
   if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) {

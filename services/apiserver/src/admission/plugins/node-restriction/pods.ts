@@ -6,8 +6,8 @@ import type { NodeWrite } from "./write.ts";
 const MIRROR = "kubernetes.io/config.mirror";
 
 /**
- * A kubelet may create and delete the mirror pods of its static pods, evict the pods on its node,
- * and write their status.
+ * Checks a kubelet's write to a pod. A kubelet may create and delete the mirror pods of its static
+ * pods, evict the pods on its node, and write their status.
  */
 export function checkPod(write: NodeWrite): void | Promise<void> {
   const { attributes, old, node, reject } = write;
@@ -72,8 +72,8 @@ async function checkMirror(write: NodeWrite, who: string): Promise<void> {
 }
 
 /**
- * The only owner of a mirror pod is its node. With other owners, a kubelet could have the garbage
- * collector delete pods.
+ * Checks that the only owner of a mirror pod is its node. With other owners, a kubelet could have
+ * the garbage collector delete pods.
  */
 async function checkOwner(
   { node, store, reject }: NodeWrite,

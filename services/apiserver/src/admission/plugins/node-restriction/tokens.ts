@@ -10,8 +10,8 @@ interface Spec {
 }
 
 /**
- * A kubelet may only request tokens that are bound to one of its own pods, for audiences in the pod
- * spec. These tokens are invalidated with the pod.
+ * Checks a kubelet's TokenRequest. A kubelet may only request tokens that are bound to one of its
+ * own pods, for audiences in the pod spec. These tokens are invalidated with the pod.
  */
 export async function checkToken(write: NodeWrite): Promise<void> {
   const { attributes, object, node, store, reject } = write;
@@ -38,8 +38,8 @@ export async function checkToken(write: NodeWrite): Promise<void> {
 }
 
 /**
- * Otherwise a kubelet could get tokens for any other system that trusts the cluster's service
- * accounts (KEP-4412).
+ * Checks that the kubelet may request a token for this audience. Otherwise a kubelet could get
+ * tokens for any other system that trusts the cluster's service accounts (KEP-4412).
  */
 function checkAudience(
   { attributes, authorizer, store, reject }: NodeWrite,

@@ -12,6 +12,9 @@ export interface NodeWrite {
   node: string;
   store: CacheReader;
   authorizer: Pick<Authorizer, "authorize">;
-  /** @throws ApiError Forbidden */
+  /**
+   * Rejects the write.
+   * @throws ApiError Forbidden
+   */
   reject(why: string): never;
 }
