@@ -45,30 +45,43 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
         })),
   );
 
+/** A claim keeps its pod from running on any node yet. The message has upstream's text. */
+class UnusableClaimError extends Error {}
+
 /**
- * Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's
- * text.
+ * Returns the pod's claims.
+ * @throws UnusableClaimError if one of them is missing or can't be used
  */
-function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
+function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] {
   const { namespace, uid } = pod.metadata;
   const claims: Stored<ResourceClaim>[] = [];
   for (const name of new Set(claimNames(pod).filter((name) => name !== undefined))) {
     const claim = dra.claim(namespace!, name);
-    if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
-    if (claim.metadata.deletionTimestamp) return `resourceclaim "${name}" is being deleted`;
+    if (!claim) {
+      throw new UnusableClaimError(`resourceclaim.resource.k8s.io "${name}" not found`);
+    }
+    if (claim.metadata.deletionTimestamp) {
+      throw new UnusableClaimError(`resourceclaim "${name}" is being deleted`);
+    }
     const isFromTemplate = pod.status?.resourceClaimStatuses?.some(
       ({ resourceClaimName }) => resourceClaimName === name,
     );
     if (isFromTemplate && getControllerRef(claim)?.uid !== uid) {
-      return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
+      throw new UnusableClaimError(
+        `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`,
+      );
     }
-    if (!dra.canReserve(claim, pod)) return "resourceclaim in use";
+    if (!dra.canReserve(claim, pod)) {
+      throw new UnusableClaimError("resourceclaim in use");
+    }
     // A claim that has its devices no longer needs their classes.
     const unknown =
       !dra.allocationOf(claim) &&
       classNames(claim).find(({ className }) => !dra.deviceClass(className));
     if (unknown) {
-      return `request ${unknown.request}: device class ${unknown.className} does not exist`;
+      throw new UnusableClaimError(
+        `request ${unknown.request}: device class ${unknown.className} does not exist`,
+      );
     }
     claims.push(claim);
   }
@@ -133,8 +146,13 @@ export const dynamicResources: Plugin = {
   name: "DynamicResources",
   retryOn: ["node-added", "node-changed", "claims-changed"],
   begin({ pod, amounts, listers: { devices: dra } }) {
-    const claims = claimsOf(pod, dra);
-    if (typeof claims === "string") return { preFilterRejection: claims };
+    let claims: Stored<ResourceClaim>[];
+    try {
+      claims = claimsOf(pod, dra);
+    } catch (error) {
+      if (error instanceof UnusableClaimError) return { preFilterRejection: error.message };
+      throw error;
+    }
     const offered = dra.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) {
       return {};

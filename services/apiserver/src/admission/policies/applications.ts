@@ -92,9 +92,12 @@ export async function listApplications<
     const view = viewOfMatch(deps, compiled.constraints, request);
     if (!view) continue;
 
-    const kind = policy.spec?.paramKind && paramDefinition(deps.definitions, policy.spec.paramKind);
-    if (typeof kind === "string") {
-      found.push({ policy, binding: undefined, error: `failed to configure policy: ${kind}` });
+    let kind: ResourceDefinition | undefined;
+    try {
+      kind = policy.spec?.paramKind && paramDefinition(deps.definitions, policy.spec.paramKind);
+    } catch (error) {
+      const { message } = error as Error;
+      found.push({ policy, binding: undefined, error: `failed to configure policy: ${message}` });
       continue;
     }
 

@@ -16,20 +16,21 @@ type ParamKind = NonNullable<ValidatingAdmissionPolicy["spec"]>["paramKind"];
 type ParamRef = NonNullable<ValidatingAdmissionPolicyBinding["spec"]>["paramRef"];
 
 /**
- * Returns the definition of a policy's parameters, or upstream's message if the server doesn't have
- * their kind.
+ * Returns the definition of a policy's parameters.
+ * @throws Error with upstream's message if the server doesn't have their kind.
  */
 export function paramDefinition(
   definitions: Definitions,
   { apiVersion = "", kind = "" }: NonNullable<ParamKind>,
-): ResourceDefinition | string {
+): ResourceDefinition {
   const slash = apiVersion.indexOf("/");
   const group = slash < 0 ? "" : apiVersion.slice(0, slash);
   const version = apiVersion.slice(slash + 1);
   const definition = definitions.findKind(group, version, kind);
-  return definition?.storage
-    ? definition
-    : `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`;
+  if (definition?.storage) return definition;
+  throw new Error(
+    `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`,
+  );
 }
 
 /**
