@@ -37,7 +37,7 @@ export interface Dns {
   configure(corefile: string | undefined, files?: Readonly<Record<string, string>>): string[];
 }
 
-/** What kubeadm configures for CoreDNS. */
+/** Returns the default Corefile, which matches what kubeadm configures for CoreDNS. */
 const defaultCorefile = ({ domain, ttlSeconds }: DnsConfig): string => `
 .:53 {
     kubernetes ${domain} in-addr.arpa ip6.arpa {

@@ -115,8 +115,9 @@ async function answer(
 }
 
 /**
- * Reverse lookups of private addresses fail upstream, because no public server knows them. They get
- * NXDOMAIN instead of SERVFAIL.
+ * Returns the response code for a query that couldn't be forwarded. Reverse lookups of private
+ * addresses fail upstream, because no public server knows them. They get NXDOMAIN instead of
+ * SERVFAIL.
  */
 function failureRcode(name: string): "NXDOMAIN" | "SERVFAIL" {
   return /\.(10|127|168\.192|(1[6-9]|2\d|3[01])\.172)\.in-addr\.arpa\.?$/i.test(name)

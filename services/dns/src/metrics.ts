@@ -63,7 +63,10 @@ const CACHE = { ...SERVER, zones: "." };
 const SECONDS = exponentialBuckets(0.00025, 2, 16);
 const BYTES = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16_000, 32_000, 48_000, 64_000];
 
-/** The metrics have the names, labels and buckets of CoreDNS's, so that dashboards for it work. */
+/**
+ * Creates the DNS server's metrics. They have the names, labels and buckets of CoreDNS's, so that
+ * dashboards for it work.
+ */
 export function createMetrics(): DnsMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);

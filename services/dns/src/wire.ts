@@ -5,7 +5,10 @@ import type { Answer, Question, Rcode } from "./records.ts";
 /** The advertised EDNS UDP payload size, which fits into one Ethernet frame (DNS flag day 2020). */
 export const EDNS_SIZE_BYTES = 1232;
 const PLAIN_SIZE_BYTES = 512; // RFC 1035
-/** Real queries have a few hundred bytes, even with padding and a signature. */
+/**
+ * The maximum size of a query. Real queries have a few hundred bytes, even with padding and a
+ * signature.
+ */
 export const MAX_QUERY_BYTES = 4_096;
 const REPLY_FLAG = 0x8000;
 const RCODES: { [C in Rcode]: number } = {

@@ -34,7 +34,7 @@ interface Host {
   /** The name to which SRV records point. */
   name: string;
   ip: string;
-  /** 0 where the service has no port. */
+  /** The port number, or 0 where the service has no port. */
   port: number;
 }
 
@@ -288,8 +288,8 @@ function addressRecord(name: string, ip: string, config: ZoneConfig): Record {
 }
 
 /**
- * The SOA record of the cluster domain. Its `minimum` lets clients cache negative answers as long
- * as positive ones.
+ * Returns the SOA record of the cluster domain. Its `minimum` lets clients cache negative answers
+ * as long as positive ones.
  */
 function soa(config: ZoneConfig): Record {
   const data = {

@@ -6,7 +6,7 @@ import type { EndpointsOf } from "./proxy/balancer.ts";
 const SERVICE_NAME = "kubernetes.io/service-name";
 export const BY_SERVICE = "service";
 
-/** The key under which an EndpointSlice is in the index BY_SERVICE. */
+/** Returns the key under which an EndpointSlice is in the index BY_SERVICE. */
 export const serviceOfSlice = ({ metadata }: EndpointSlice): string[] => {
   const name = metadata.labels?.[SERVICE_NAME];
   return name === undefined ? [] : [`${metadata.namespace}/${name}`];

@@ -13,7 +13,7 @@ export const decodeSecret = (secret: Secret, key: string): string | undefined =>
   return value === undefined ? undefined : Buffer.from(value, "base64").toString("utf8");
 };
 
-/** One object for each Secret, so that its certificate is only loaded once. */
+/** The result of loading each Secret's certificate, so that it is only loaded once. */
 const certificates = new WeakMap<Secret, Certificate | string>();
 
 /** Returns the certificate in a kubernetes.io/tls Secret, or an error message. */

@@ -22,7 +22,7 @@ export interface ProxyDeps {
   healthChecks: Pick<HealthCheckServers, "sync">;
   /** Returns the node's current NodePort addresses. */
   nodePortAddresses: () => string[];
-  /** See NodeInfo.localAddresses. */
+  /** Returns all source addresses that the node's own processes may use. */
   localAddresses: () => string[];
   /** Called with the rules after they have changed. */
   onRules?: (rules: ReadonlyMap<string, Rule>) => void;
@@ -30,13 +30,16 @@ export interface ProxyDeps {
 
 export interface ProxyConfig {
   nodeName: string;
-  /** As in upstream's BoundedFrequencyRunner, a change after a quiet period is synced at once. */
+  /**
+   * The minimum time between two syncs. As in upstream's BoundedFrequencyRunner, a change after a
+   * quiet period is synced at once.
+   */
   minSyncPeriodMs: number;
   /** Full resync interval, needed because the node's addresses can change. */
   syncPeriodMs: number;
-  /** See NodeInfo.sharesPorts. */
+  /** Whether Service IPs are in the node's root network namespace, which hostNetwork pods share. */
   sharesPorts: boolean;
-  /** See NodeInfo.podRanges. */
+  /** The cluster's pod CIDRs. */
   podRanges: readonly string[];
 }
 

@@ -28,7 +28,8 @@ export class BridgeRedirects {
   }
 
   /**
-   * Must be called periodically, because a node has no bridge before its first pod.
+   * Updates the redirect rules for the node's bridges. It must be called periodically, because a
+   * node has no bridge before its first pod.
    * @returns whether `missing` may have changed
    */
   async sync(node: Node | undefined): Promise<boolean> {

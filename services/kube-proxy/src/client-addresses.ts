@@ -26,7 +26,10 @@ export class ClientAddresses {
     );
   }
 
-  /** Must be called periodically, because a node has no bridge before its first pod. */
+  /**
+   * Updates the rules that preserve client addresses. It must be called periodically, because a
+   * node has no bridge before its first pod.
+   */
   async sync(node: Node | undefined): Promise<void> {
     if (await this.redirects.sync(node)) await this.aliases.write();
   }

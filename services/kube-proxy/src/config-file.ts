@@ -23,7 +23,7 @@ const FLAG_OF: Readonly<Record<string, string>> = {
   nodePortAddresses: "nodeport-addresses",
 };
 
-/** For an address without a port. */
+/** The default ports for addresses that have none. */
 const DEFAULT_PORTS: Readonly<Record<string, number>> = {
   healthzBindAddress: 10256,
   metricsBindAddress: 10249,
@@ -93,7 +93,10 @@ const NULLABLE: Readonly<Record<string, unknown>> = {
   oomScoreAdj: -999,
 };
 
-/** kubeadm writes all fields, with null, false, 0 or "" for the defaults. */
+/**
+ * Whether a field has its default value. kubeadm writes all fields, with null, false, 0 or "" for
+ * the defaults.
+ */
 function isDefault(field: string, value: unknown): boolean {
   if (Object.hasOwn(NULLABLE, field)) return value === null || value === NULLABLE[field];
   return !value || ["0", "0s", ""].includes(String(value));

@@ -66,7 +66,7 @@ export function healthCheckPage(
 
 interface HealthCheckDeps {
   log: Logger;
-  /** Rejects if the address can't be bound. */
+  /** Serves HTTP on an address. Rejects if the address can't be bound. */
   serve(address: string, responder: () => Promise<Page>): Promise<{ close(): void }>;
   healthy(): boolean;
 }

@@ -15,8 +15,8 @@ export interface HealthState extends ProxyHealth {
 }
 
 /**
- * The proxy is healthy from its first sync on, unless rules have been waiting for two sync periods,
- * which is upstream's limit.
+ * Returns the proxy's health. The proxy is healthy from its first sync on, unless rules have been
+ * waiting for two sync periods, which is upstream's limit.
  * @param lastSyncMs 0 before the first sync
  */
 export function proxyHealth(

@@ -20,7 +20,10 @@ export interface Forwarder {
    *   newer ones have replaced them before
    */
   sync(rules: ReadonlyMap<string, Rule>, onApplied?: () => void): void;
-  /** Not needed by a forwarder that applies rules synchronously. */
+  /**
+   * Returns how far the forwarder is behind. It is not needed by a forwarder that applies rules
+   * synchronously.
+   */
   progress?(): Progress;
   /** Returns the keys of the active rules. */
   listening(): string[];

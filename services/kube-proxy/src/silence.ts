@@ -2,17 +2,29 @@ import type { Clock, Logger, Timer } from "@flotilla/base";
 import type { ConnectionMonitor, MonitoredConnection } from "@flotilla/forwarding";
 import { getTcpInfo, setDropIncoming, setSocketOption, type TcpInfo } from "@flotilla/linux/tcp.ts";
 
-/** With more connections than this, probes and checks are less frequent, which bounds their cost. */
+/**
+ * The maximum rate of keepalive probes. With more connections than this, probes and checks are less
+ * frequent, which bounds their cost.
+ */
 const PROBES_PER_SECOND = 1000;
-/** Linux's maximum, so that a connection outlasts a pause of this process. */
+/**
+ * The number of unanswered keepalive probes that close a connection. It is Linux's maximum, so that
+ * a connection outlasts a pause of this process.
+ */
 const MAX_PROBES = 127;
-/** As long as Linux retransmits with the default `tcp_retries2`. */
+/**
+ * How long a peer may be silent. This is as long as Linux retransmits with the default
+ * `tcp_retries2`.
+ */
 const MAX_SILENCE_MS = 925_000;
 const MIN_SILENCE_MS = 1500;
 
 type State = { at: "new" } | { at: "probing" } | { at: "silent"; hasPendingData: boolean };
 
-/** A single lost packet, or a slow link, is not silence. */
+/**
+ * Whether a connection's peer has stopped responding. A single lost packet, or a slow link, is not
+ * silence.
+ */
 const isSilent = ({ unanswered, sinceLastAckMs, roundTripMs }: TcpInfo): boolean =>
   unanswered >= 2 && sinceLastAckMs >= MIN_SILENCE_MS + 2 * roundTripMs;
 
@@ -107,7 +119,10 @@ export class SilenceMonitor implements ConnectionMonitor {
     }
   }
 
-  /** Sandboxed kernels may lack a socket option. Connections must work there nevertheless. */
+  /**
+   * Logs the first failure to use a socket option. Sandboxed kernels may lack a socket option.
+   * Connections must work there nevertheless.
+   */
   private warnOnce(error: unknown): void {
     if (!this.hasWarned) {
       this.deps.log.warn("could not pass an endpoint's silence on to its client", { error });

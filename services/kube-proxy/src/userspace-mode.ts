@@ -12,7 +12,10 @@ import { inCIDR, readMainAddresses } from "./node-addresses.ts";
 import { ServiceNamespace } from "./service-network/namespace.ts";
 import { SilenceMonitor } from "./silence.ts";
 
-/** kube-proxy listens at the addresses of Services, and relays each connection to an endpoint. */
+/**
+ * Creates the userspace proxy mode, in which kube-proxy listens at the addresses of Services, and
+ * relays each connection to an endpoint.
+ */
 export async function userspaceMode(
   deps: ModeDeps,
   { podRanges, routes, retry = false }: ModeConfig,

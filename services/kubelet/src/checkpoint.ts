@@ -17,7 +17,7 @@ export class Checkpoint<T> {
   }
 
   /**
-   * Returns undefined if the file doesn't exist or is corrupt.
+   * Loads the saved state. Returns undefined if the file doesn't exist or is corrupt.
    * @throws Error if it can't be read
    */
   load(): T | undefined {

@@ -30,7 +30,7 @@ export function createComponents(deps: KubeletDeps, config: KubeletConfig, shutd
   return { ...state, ...pods };
 }
 
-/** The sources of state: the node, its runtime, and the desired pods. */
+/** Creates the sources of state: the node, its runtime, and the desired pods. */
 function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
   const { clock, log, runtime, host, api } = deps;
   const { nodeName } = config;
@@ -76,7 +76,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   };
 }
 
-/** The components that run, admit and evict pods. */
+/** Creates the components that run, admit and evict pods. */
 function createPodComponents(
   deps: KubeletDeps,
   config: KubeletConfig,

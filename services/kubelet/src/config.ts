@@ -102,12 +102,15 @@ export interface ShutdownStep {
 
 export interface ServerConfig {
   address: string;
-  /** 0 lets the system choose a port, and -1 starts no server. */
+  /** The port to listen on. 0 lets the system choose a port, and -1 starts no server. */
   port: number;
   healthzAddress: string;
   healthzPort: number;
   authentication: AuthenticationConfig;
   authorization: AuthorizationConfig;
-  /** Without a certificate, which may still await approval, all handshakes fail. */
+  /**
+   * The server's TLS settings. Without a certificate, which may still await approval, all
+   * handshakes fail.
+   */
   tls?: { cert?: string; key?: string; clientCA?: string; policy?: TlsPolicy };
 }

@@ -24,7 +24,7 @@ export interface WorkerComponents {
   node: LocalNode;
   runtimeWatch: RuntimeWatch;
   status: StatusManager;
-  /** Both are undefined if there is no API server. */
+  /** The event recorder. Undefined if there is no API server. */
   recorder: EventRecorder | undefined;
   plugins: NodePlugins | undefined;
 }

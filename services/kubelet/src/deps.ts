@@ -9,13 +9,13 @@ export interface KubeletDeps extends BaseDeps {
   runtime: Runtime;
   host: Host;
   metrics?: KubeletMetricsRecorder;
-  /** By default, events are written to the API server. */
+  /** The event recorder. By default, events are written to the API server. */
   recorder?: EventRecorder | undefined;
-  /** Undefined if there is no API server. The kubelet runs only static pods then. */
+  /** The connection to the API server. If it is undefined, the kubelet runs only static pods. */
   api?: {
     client: ApiClient;
     informers: InformerFactory;
-    /** For heartbeats and events, if `client` has a rate limit. */
+    /** The client for heartbeats and events, if `client` has a rate limit. */
     unlimitedClient?: ApiClient;
   };
   /** Whether `flotilla up` or `start` is waiting for the cluster right now. */

@@ -6,7 +6,7 @@ import { type CommandError, run } from "@flotilla/process/command.ts";
  */
 export type Exec = (command: string, args: string[]) => Promise<string>;
 
-/** This is enough for any `ip`, `mount` or `umount`. */
+/** The timeout of a command. This is enough for any `ip`, `mount` or `umount`. */
 const TIMEOUT_MS = 30_000;
 
 export const systemExec: Exec = (command, args) =>

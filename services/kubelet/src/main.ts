@@ -49,7 +49,10 @@ function announceShutdownDelay({ rootDirectory, shutdownSteps }: KubeletConfig, 
   }
 }
 
-/** @throws Error unless the runtime creates a cgroup for each pod, as only Flotilla's two do */
+/**
+ * Checks that the runtime supports pod-level cgroups.
+ * @throws Error unless the runtime creates a cgroup for each pod, as only Flotilla's two do
+ */
 async function requirePodCgroups(runtime: Runtime): Promise<void> {
   const { runtimeName } = await runtime.version();
   if (runtimeName !== "flotilla-process" && runtimeName !== "docker") {

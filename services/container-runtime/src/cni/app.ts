@@ -81,8 +81,8 @@ function attachmentOf(
 }
 
 /**
- * containerd capitalizes port mapping fields (HostPort, HostIP). Go plugins decode JSON
- * case-insensitively.
+ * Converts the keys of a port mapping to CNI's spelling. containerd capitalizes port mapping fields
+ * (HostPort, HostIP). Go plugins decode JSON case-insensitively.
  */
 const lowerCase = (mapping: object): object =>
   Object.fromEntries(

@@ -39,7 +39,7 @@ export async function negotiate(docker: Docker, endpoint: string): Promise<void>
 
 interface ProgressMessage {
   errorDetail?: { message?: string };
-  /** Deprecated since API 1.48. */
+  /** The error message. This field is deprecated since API 1.48. */
   error?: string;
 }
 

@@ -27,7 +27,7 @@ interface BackendDeps {
   podCgroups: PodCgroups;
 }
 
-/** The runtime handler that runs pods as Docker containers. */
+/** Creates the runtime handler that runs pods as Docker containers. */
 export async function createDockerBackend(
   deps: DockerDeps,
   config: DockerConfig,

@@ -62,7 +62,10 @@ export class ContainerLists {
     this.labels = labels;
   }
 
-  /** @throws CriError with the daemon's message if the request fails */
+  /**
+   * Lists this node's containers of one kind, from the cache if possible.
+   * @throws CriError with the daemon's message if the request fails
+   */
   async get(kind: Kind): Promise<ContainerInfo[]> {
     // Its own caller gets the error.
     while (this.inFlight.has(kind)) await this.inFlight.get(kind)?.catch(() => {});
@@ -118,7 +121,10 @@ export class ContainerLists {
     for (const [id, change] of this.dirty[kind]) if (change <= changes) this.dirty[kind].delete(id);
   }
 
-  /** @see Backend.watch */
+  /**
+   * Subscribes to container events, and returns a function that unsubscribes.
+   * @see Backend.watch
+   */
   watch(listener: EventListener): () => void {
     if (!this.events) void this.listen();
     return this.listeners.subscribe(listener);
@@ -134,8 +140,8 @@ export class ContainerLists {
   }
 
   /**
-   * Must be called after each call that changes a container or a sandbox. Without its id, all of
-   * them are listed again.
+   * Invalidates the cache. It must be called after each call that changes a container or a sandbox.
+   * Without its id, all of them are listed again.
    */
   changed(kind?: Kind, id?: string): void {
     this.changes++;

@@ -37,7 +37,7 @@ import type { SandboxFiles } from "./sandbox-files.ts";
 import { nameSuffix, verboseInfo } from "./sandboxes.ts";
 
 const CGROUP_ROOT = "/sys/fs/cgroup";
-/** 128 plus the number of SIGKILL. */
+/** The exit code of a killed container: 128 plus the number of SIGKILL. */
 const KILLED_EXIT_CODE = 137;
 /** How long to wait for an OOM event that follows a container's exit. */
 const OOM_EVENT_WAIT_MS = 300;
@@ -193,7 +193,10 @@ export class Containers {
     );
   }
 
-  /** @param id must come from `list`, which only has this node's containers */
+  /**
+   * Kills a container.
+   * @param id must come from `list`, which only has this node's containers
+   */
   async kill(id: string): Promise<void> {
     this.markKilled(id);
     await daemon(

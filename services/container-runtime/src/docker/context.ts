@@ -19,7 +19,10 @@ export interface DockerConfig {
   labels: Record<string, string>;
   pauseImage: string;
   dockerEndpoint: string;
-  /** `dockerConfigFile` is the file in which `docker login` keeps its credentials. */
+  /**
+   * The settings for image pulls. `dockerConfigFile` is the file in which `docker login` keeps its
+   * credentials.
+   */
   pulls: { dockerConfigFile: string };
   /** The parent cgroup of the process handler's containers. */
   cgroupParent: string;

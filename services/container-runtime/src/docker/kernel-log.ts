@@ -1,7 +1,10 @@
 import { closeSync, constants, openSync, readSync } from "node:fs";
 import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 
-/** A read with a smaller buffer than the record fails. */
+/**
+ * The size of the buffer for one kernel log record. A read with a smaller buffer than the record
+ * fails.
+ */
 const MAX_RECORD_BYTES = 8192;
 /** Ends a read even if the kernel logs faster than this process reads. */
 const MAX_RECORDS = 100_000;

@@ -6,7 +6,10 @@ import type { ContainerMetadata, PodSandboxMetadata } from "@flotilla/cri/messag
  */
 const KIND = "flotilla.cri.kind";
 const CONFIG = "flotilla.cri.config";
-/** The label that dockershim has used, so that other tools find it. */
+/**
+ * The label with the ID of a container's sandbox. It has dockershim's name, so that other tools
+ * find it.
+ */
 const SANDBOX_ID = "io.kubernetes.sandbox.id";
 
 export interface SandboxData {

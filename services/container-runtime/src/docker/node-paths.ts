@@ -15,7 +15,10 @@ export interface NodeOnHost {
   readOnlyMounts: readonly string[];
 }
 
-/** Docker's containers are in the host's namespaces, so they get the host's view of the kernel, read-only. */
+/**
+ * The kernel's file systems. Docker's containers are in the host's namespaces, so they get the
+ * host's view of the kernel, read-only.
+ */
 const KERNEL = { "/dev": "/dev", "/proc": "/proc", "/sys": "/sys" };
 
 const isWithin = (path: string, directory: string) =>
@@ -41,7 +44,7 @@ export function toHostPath(node: NodeOnHost, path: string): { path: string; isRe
       };
 }
 
-/** The inverse of `toHostPath`. */
+/** Converts a path on the host to the node's path. It is the inverse of `toHostPath`. */
 export function toNodePath({ root, mounts }: NodeOnHost, path: string): string {
   if (!root) return path;
 

@@ -15,8 +15,8 @@ interface DockerStats {
 type Measured = Pick<Container, "id" | "metadata" | "labels" | "annotations">;
 
 /**
- * Omits containers whose usage is unknown. If they were listed with zeros, their next sample would
- * look like a burst of CPU usage.
+ * Lists the resource usage of containers. Omits containers whose usage is unknown. If they were
+ * listed with zeros, their next sample would look like a burst of CPU usage.
  */
 export async function listStats(
   context: DockerContext,

@@ -68,7 +68,7 @@ interface BackendDeps {
   containers: Containers;
 }
 
-/** The runtime handler that runs pods as plain processes in their own namespaces. */
+/** Creates the runtime handler that runs pods as plain processes in their own namespaces. */
 export function createProcessBackend(deps: ProcessDeps, config: ProcessConfig): Backend {
   const context = openContext(deps, config);
   const { images } = context;

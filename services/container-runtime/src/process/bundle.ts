@@ -40,8 +40,8 @@ import { BUNDLE, DEVICES, type SharedNamespace } from "./spec/input.ts";
 import type { Spec } from "./spec/types.ts";
 
 /**
- * The writable layer over the node's own file system is in memory, since the state directory is
- * part of the lower layer.
+ * The size limit of the writable layer over the node's own file system. That layer is in memory,
+ * since the state directory is part of the lower layer.
  */
 const MAX_UPPER_BYTES = 512 * 1024 * 1024;
 const CGROUPS = "/sys/fs/cgroup";
@@ -78,8 +78,8 @@ export interface BundlePlan {
 export const getBundlePath = (dir: string): string => `${dir}/bundle`;
 
 /**
- * The container's own /dev/null. crun changes the owner of a process's stdin, stdout and stderr, so
- * they must never be the node's.
+ * Returns the container's own /dev/null. crun changes the owner of a process's stdin, stdout and
+ * stderr, so they must never be the node's.
  */
 export const getNullDevice = (dir: string): string =>
   `${getBundlePath(dir)}/${BUNDLE.device("null")}`;
@@ -153,8 +153,8 @@ export function mountPauseBundle(
 }
 
 /**
- * The root of the pod's user namespace can't enter the state directory. crun starts in the bundle,
- * and uses relative paths.
+ * Mounts a tmpfs for the bundle, and returns its path. The root of the pod's user namespace can't
+ * enter the state directory. crun starts in the bundle, and uses relative paths.
  */
 function mountBundleDirectory(dir: string): string {
   const bundle = mountPoint(getBundlePath(dir), false);
@@ -255,8 +255,9 @@ function makeWritableLayer(dir: string): { upper: string; work: string } {
 }
 
 /**
- * An overlay on the node's "/" lacks what is mounted there, which may include its programs. These
- * mounts are added read-only, or as overlays of their own if something has to be created in them.
+ * Makes the node's programs available in a container's root. An overlay on the node's "/" lacks
+ * what is mounted there, which may include its programs. These mounts are added read-only, or as
+ * overlays of their own if something has to be created in them.
  * @param layer the directory of the container's writable layers
  * @param targets the paths that the container needs
  */
@@ -288,7 +289,8 @@ function isUnlinkedFile(path: string): boolean {
 }
 
 /**
- * The container gets its own device files, so that it can't change the owner or mode of the node's.
+ * Creates the bundle's device files. The container gets its own device files, so that it can't
+ * change the owner or mode of the node's.
  */
 function makeDevices(bundle: string, inUserNamespace: boolean): void {
   if (inUserNamespace) {
@@ -305,8 +307,8 @@ function makeDevices(bundle: string, inUserNamespace: boolean): void {
 }
 
 /**
- * Even if it doesn't manage cgroups, crun refuses a host with both versions of them, and one
- * without any, as after `ip netns exec`.
+ * Hides a cgroup layout that crun would reject. Even if it doesn't manage cgroups, crun refuses a
+ * host with both versions of them, and one without any, as after `ip netns exec`.
  */
 function hideUnusableCgroups(): void {
   if (existsSync(`${CGROUPS}/cgroup.controllers`)) return;
@@ -317,8 +319,9 @@ function hideUnusableCgroups(): void {
 }
 
 /**
- * A node that shares the host's kernel has read-only mounts in /proc. crun needs one without them,
- * to set a pod's sysctls, and to mount another in a user namespace.
+ * Gives crun a fully writable /proc. A node that shares the host's kernel has read-only mounts in
+ * /proc. crun needs one without them, to set a pod's sysctls, and to mount another in a user
+ * namespace.
  */
 function unprotectProc(): void {
   if (!mountFlags("/proc/sys/kernel").includes("ro")) return;

@@ -51,7 +51,10 @@ export class Containers {
     return this.exits.refresh(record);
   }
 
-  /** @throws RpcError if the container doesn't run */
+  /**
+   * Returns the processes of a running container.
+   * @throws RpcError if the container doesn't run
+   */
   processes(record: ContainerRecord): ContainerProcesses {
     const { phase } = this.refresh(record);
     if (phase.kind !== "running") throw criErrors.wrongState(record.id, phase.kind, "running");

@@ -19,7 +19,7 @@ export interface ProcessContext {
   events: ContainerEvents;
   orphans: Orphans;
   images: ProcessImages;
-  /** Undefined if pods may access the host. */
+  /** The guard that keeps pods from accessing the host. Undefined if pods may access the host. */
   hostAccess: HostAccessGuard | undefined;
   node: NodeFacts;
   rootDir: string;
@@ -73,6 +73,7 @@ export function requireContainer(context: ProcessContext, id: string): Container
 const NODE = 2;
 
 /**
+ * Returns the PID of a sandbox's pause process.
  * @throws CriError if the sandbox has no pause process. If it has exited, its PID may be another
  *   process's
  */

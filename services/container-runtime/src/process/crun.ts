@@ -32,8 +32,9 @@ export function readNodeFacts(): NodeFacts {
 }
 
 /**
- * crun runs in the container's cgroups, which the runtime manages itself. They have to outlast the
- * container, because they tell whether it was OOM-killed, and a rootless node may have none.
+ * Returns the crun command with its global flags. crun runs in the container's cgroups, which the
+ * runtime manages itself. They have to outlast the container, because they tell whether it was
+ * OOM-killed, and a rootless node may have none.
  */
 const crun = (rootDir: string): NonEmpty<string> => [
   tool("crun"),

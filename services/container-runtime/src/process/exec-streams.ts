@@ -18,7 +18,10 @@ export interface CommandStreams extends Partial<Record<Name, Socket>> {
   ended: Promise<unknown>;
 }
 
-/** @param uid the command's user */
+/**
+ * Opens the pipes for a command's standard streams.
+ * @param uid the command's user
+ */
 export function openStreams(
   requested: Partial<Record<Name, boolean>>,
   uid: number,

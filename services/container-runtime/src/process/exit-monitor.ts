@@ -173,8 +173,8 @@ export class ExitMonitor {
   }
 
   /**
-   * An exited container keeps its cgroup until it is removed. With cgroup v1, its pod's CPU limit
-   * couldn't be lowered below its own.
+   * Removes the CPU limit of an exited container. An exited container keeps its cgroup until it is
+   * removed. With cgroup v1, its pod's CPU limit couldn't be lowered below its own.
    */
   private liftCpuLimit(record: ContainerRecord): void {
     try {

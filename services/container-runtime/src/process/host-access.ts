@@ -29,7 +29,10 @@ import { MANAGED } from "./mounts.ts";
 import { capabilitySet } from "./spec/capabilities.ts";
 import type { ContainerRecord } from "./state.ts";
 
-/** NET_ADMIN only affects the network namespace of the pod or the node. */
+/**
+ * The capabilities that give no access to the host. NET_ADMIN only affects the network namespace of
+ * the pod or the node.
+ */
 const ALLOWED_CAPABILITIES = new Set([...capabilitySet(undefined), "net_admin"]);
 /** The variables that the kubelet sets for Services. */
 const SERVICE_VARIABLE = /^\w+_(SERVICE_HOST|SERVICE_PORT_\w+|PORT|PORT_\d+_\w+)$/;
@@ -98,7 +101,10 @@ function resolvesInto(path: string, directory: string): boolean {
   );
 }
 
-/** The node's network namespace isn't the host's, so hostNetwork is allowed. */
+/**
+ * Rejects hostPID and hostIPC. The node's network namespace isn't the host's, so hostNetwork is
+ * allowed.
+ */
 function checkNamespaces(options: NamespaceOption | undefined): void {
   if (options?.pid === NamespaceMode.NODE) deny("hostPID");
   if (options?.ipc === NamespaceMode.NODE) deny("hostIPC");

@@ -15,7 +15,10 @@ export class Orphans {
     this.clock = clock;
   }
 
-  /** @param exited returns whether the process has exited. It isn't called again after that */
+  /**
+   * Polls a process until it has exited.
+   * @param exited returns whether the process has exited. It isn't called again after that
+   */
   watch(exited: () => boolean): void {
     this.checks.add(exited);
     this.timer ??= this.clock.setTimeout(() => this.check(), POLL_INTERVAL_MS);

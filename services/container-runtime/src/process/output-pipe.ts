@@ -5,8 +5,8 @@ import type { Clock, Timer } from "@flotilla/base";
 /** All pipes share this buffer, because each chunk is written to its file synchronously. */
 const BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 /**
- * A container may write continuously. This delay lets the pipe fill up, so that it is drained in
- * few large reads.
+ * The delay between reads of a pipe. A container may write continuously. This delay lets the pipe
+ * fill up, so that it is drained in few large reads.
  */
 const WAIT_MS = 5;
 /**
@@ -15,7 +15,7 @@ const WAIT_MS = 5;
  */
 const MAX_CHUNKS = 16;
 
-/** The path of the pipe whose contents are moved to the file `path`. */
+/** Returns the path of the pipe whose contents are moved to the file `path`. */
 export const getPipePath = (path: string): string => `${path}.pipe`;
 
 /**
@@ -71,8 +71,8 @@ export class OutputPipe {
   }
 
   /**
-   * If the disk is full, output is dropped, as in Docker. Otherwise the container would block until
-   * space is freed.
+   * Appends output to the file. If the disk is full, output is dropped, as in Docker. Otherwise the
+   * container would block until space is freed.
    */
   private append(chunk: Buffer): void {
     try {

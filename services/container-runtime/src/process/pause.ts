@@ -20,6 +20,7 @@ import { getIdRange } from "./user-namespace.ts";
 const START_TIMEOUT_MS = 120_000;
 
 /**
+ * Starts the pause process that holds a pod's namespaces.
  * @param onExiting called when the process is about to exit
  * @throws CriError
  */
@@ -72,8 +73,8 @@ export async function startPause(
 const notStarted = (why: string) => criErrors.failed("failed to start the sandbox", why);
 
 /**
- * Each runtime has its own copy of the binary, so that its pods can be found even while it is down.
- * Returns its path.
+ * Installs the pause binary, and returns its path. Each runtime has its own copy, so that its pods
+ * can be found even while it is down.
  */
 function installPause(rootDir: string): string {
   const path = `${realpathSync(rootDir)}/pause`;

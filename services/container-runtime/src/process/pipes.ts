@@ -18,7 +18,10 @@ export function makePipes(paths: readonly string[], uid: number): void {
   }
 }
 
-/** A user that isn't mapped in the user namespace is reported later, when crun switches to it. */
+/**
+ * Changes a pipe's owner, and ignores EINVAL. A user that isn't mapped in the user namespace is
+ * reported later, when crun switches to it.
+ */
 const chownPipe = (chown: () => void) => unlessErrorCode(["EINVAL"], chown);
 
 /** Opens both ends of a named pipe without waiting for another process. */

@@ -39,9 +39,12 @@ import type { ContainerRecord, SandboxState } from "./state.ts";
 import { getIdRange } from "./user-namespace.ts";
 import { containerUser } from "./users.ts";
 
-/** Our kubelet lists the checked paths of a container's mounts here. */
+/** The annotation in which our kubelet lists the checked paths of a container's mounts. */
 const CHECKED_PATHS = "flotilla.dev/checked-paths";
-/** Each volume is mounted synchronously, so a hostile image could block the runtime. */
+/**
+ * The maximum number of volumes that an image may declare. Each volume is mounted synchronously, so
+ * a hostile image could block the runtime.
+ */
 const MAX_IMAGE_VOLUMES = 256;
 
 export interface ContainerPlan {
@@ -228,8 +231,8 @@ function missingWorkdir(
 }
 
 /**
- * Such a volume starts with the image's files and stays writable in a read-only root, so it is a
- * second mount of that directory.
+ * Plans the mount of a volume that the image declares. Such a volume starts with the image's files
+ * and stays writable in a read-only root, so it is a second mount of that directory.
  */
 function declaredMount(tree: readonly string[], dir: string, path: string): PlannedMount {
   const mount = Mount.create({

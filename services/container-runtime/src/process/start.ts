@@ -32,9 +32,9 @@ export const START_POLLING: WaitOptions = {
 };
 
 export interface StartEvents {
-  /** The container's output pipes exist and must be read from now on. */
+  /** Called when the container's output pipes exist and must be read from now on. */
   onPipes: () => void;
-  /** The monitor or the terminal's relay has exited. */
+  /** Called when the monitor or the terminal's relay has exited. */
   onExit: () => void;
 }
 
@@ -201,8 +201,8 @@ async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<
 }
 
 /**
- * The relay also has stdin open for writing, so it gets no EOF when a client or the runtime
- * disconnects.
+ * Starts the relay between a container's terminal and its pipes. The relay also has stdin open for
+ * writing, so it gets no EOF when a client or the runtime disconnects.
  */
 function connectTerminal(
   consoleSocket: ConsoleSocket,

@@ -40,7 +40,7 @@ export interface SandboxState {
 export interface ContainerProcesses {
   /** The monitor, or its parent. */
   wrapper: ProcessId;
-  /** Undefined for a plain container. */
+  /** The crun process. Undefined for a plain container. */
   crun?: ProcessId | undefined;
   /** The container's command. */
   main: ProcessId;
@@ -120,6 +120,7 @@ export class StateStore<T extends { id: string }> {
   }
 
   /**
+   * Removes a record and its directory.
    * @throws Error if a mount has propagated into the record's directory, since the files of a
    *   volume must not be deleted
    */

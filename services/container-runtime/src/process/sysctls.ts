@@ -4,7 +4,10 @@ import { criErrors } from "@flotilla/cri";
 const NAMESPACED =
   /^(net\.[^/]+|fs\.mqueue\.\w+|kernel\.(msgmax|msgmnb|msgmni|sem|shmall|shmmax|shmmni|shm_rmid_forced))$/;
 
-/** @throws CriError with runc's message if a sysctl isn't namespaced */
+/**
+ * Validates a pod's sysctls.
+ * @throws CriError with runc's message if a sysctl isn't namespaced
+ */
 export function validateSysctls(sysctls: Readonly<Record<string, string>>): void {
   for (const name of Object.keys(sysctls)) {
     if (!NAMESPACED.test(name.replaceAll("/", "."))) {

@@ -9,8 +9,8 @@ import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
 import type { ProcessContext } from "./context.ts";
 
 /**
- * The master is descriptor 0. The second cat exits when no process has the terminal open any more,
- * and all output has been copied.
+ * The shell script that relays a terminal's input and output. The master is descriptor 0. The
+ * second cat exits when no process has the terminal open any more, and all output has been copied.
  */
 const RELAY = "exec 4<&0; cat <&3 >&4 & cat; kill $!";
 

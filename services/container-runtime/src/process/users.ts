@@ -4,7 +4,7 @@ import { hasOtherUsers } from "@flotilla/process/proc.ts";
 import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/cri";
 import type { User } from "./spec/input.ts";
 
-/** More than any real image has in /etc/passwd. */
+/** The size limit of an image's /etc/passwd and /etc/group. No real image comes close. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** The maximum UID or GID, as in runc. */
@@ -95,7 +95,10 @@ function find(lines: string[][], key: string): string[] | undefined {
   return lines.find((fields) => fields[0] === key) ?? lines.find((fields) => fields[2] === key);
 }
 
-/** @throws CriError if the file is so large that the runtime could run out of memory */
+/**
+ * Reads an image's file such as /etc/passwd, and splits each line into fields.
+ * @throws CriError if the file is so large that the runtime could run out of memory
+ */
 function linesOf(layers: readonly string[], path: string): string[][] {
   let text: string | undefined;
   try {

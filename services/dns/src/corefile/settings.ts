@@ -127,7 +127,10 @@ function readServer(
   };
 }
 
-/** @param domain the cluster's domain, whose names are never in the cache */
+/**
+ * Parses the settings of the `cache` plugin.
+ * @param domain the cluster's domain, whose names are never in the cache
+ */
 function cacheOf(
   directive: Directive | undefined,
   domain: string | undefined,

@@ -22,7 +22,7 @@ import { isGranted, resolveBackend, type Unresolved } from "./references.ts";
 import { compileRules } from "./rules.ts";
 
 export interface GatewayInput {
-  /** Only those whose class is ours. */
+  /** The Gateways whose class belongs to this controller. */
   gateways: readonly Stored<Gateway>[];
   httpRoutes: readonly HttpRoute[];
   grpcRoutes: readonly GrpcRoute[];
@@ -112,8 +112,8 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
 }
 
 /**
- * Unsupported fields must not be ignored: a Gateway that requires client certificates would admit
- * everyone.
+ * Returns why a Gateway is rejected, if it is. Unsupported fields must not be ignored: a Gateway
+ * that requires client certificates would admit everyone.
  */
 function validateGateway({
   spec: { addresses, infrastructure, tls, listeners },

@@ -155,7 +155,7 @@ const FILTERS = new Set([
   "CORS",
 ]);
 
-/** "0s" means that there is no limit. */
+/** Parses a timeout into milliseconds. "0s" means that there is no limit. */
 const limitOf = (duration: string | undefined): number | undefined =>
   (duration && parseDuration(duration)) || undefined;
 
@@ -197,7 +197,10 @@ function httpMatch({ path, headers, queryParams, method }: HttpMatch): Match {
   return { ...common, path: { kind: type === "Exact" ? "exact" : "prefix", value } };
 }
 
-/** gRPC sends a call of the method Say of the service demo.Echo to the path /demo.Echo/Say. */
+/**
+ * Converts a gRPC match to an HTTP match. gRPC sends a call of the method Say of the service
+ * demo.Echo to the path /demo.Echo/Say.
+ */
 function grpcMatch({ method: call, headers }: GrpcMatch): Match {
   const { type, service, method } = call ?? {};
   const common = { headers: values(headers, lower) };

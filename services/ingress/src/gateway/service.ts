@@ -37,8 +37,8 @@ const listPodPorts = (services: readonly Service[]) =>
   new Set(services.flatMap(({ spec }) => spec?.ports?.map(({ targetPort }) => targetPort) ?? []));
 
 /**
- * Ports are allocated from a cache, so Gateways that are created together can get the same one. The
- * older Service keeps it.
+ * Lists the ports that a Service may keep. Ports are allocated from a cache, so Gateways that are
+ * created together can get the same one. The older Service keeps it.
  */
 function listOwnPorts(service: Service, others: readonly Service[]) {
   const lost = listPodPorts(others.filter((other) => comparePrecedence(other, service) < 0));

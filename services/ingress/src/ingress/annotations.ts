@@ -169,7 +169,9 @@ const READERS: Record<string, Reader> = {
   "enable-access-log": bool((s, value) => void (s.logged = value)),
 };
 
-/** These only tune nginx's buffering. This proxy streams bodies, so they are ignored. */
+/**
+ * The annotations that only tune nginx's buffering. This proxy streams bodies, so they are ignored.
+ */
 const BUFFER_TUNING =
   /^(proxy-(buffer|request-buffering|max-temp-file)|client-body-buffer-size|websocket-services$)/;
 /**

@@ -17,7 +17,7 @@ export interface PortNumbers {
 }
 
 export interface CompileInput {
-  /** Only those that this proxy serves. */
+  /** The Ingresses that this proxy serves. */
   ingresses: readonly Ingress[];
   sources: Sources;
   ports: PortNumbers;
@@ -267,7 +267,7 @@ class RuleBuilder {
     return { ...this.common, httpsOnly, defaultBackend, backends: [this.backend(backend)] };
   }
 
-  /** The route that redirects "/" to the app root. */
+  /** Returns the route that redirects "/" to the app root. */
   appRoot(location: string): Route {
     return {
       match: { path: { kind: "exact", value: "/" } },
@@ -275,7 +275,7 @@ class RuleBuilder {
     };
   }
 
-  /** The route that redirects an alternate host to the Ingress's host. */
+  /** Returns the route that redirects an alternate host to the Ingress's host. */
   toHost(host: string): Route {
     return {
       match: { path: { kind: "prefix", value: "/" } },
@@ -297,8 +297,8 @@ class RuleBuilder {
   }
 
   /**
-   * Returns undefined if the annotations choose no protocol. Then the appProtocol of the service's
-   * port is used.
+   * Returns the backend protocol that the annotations choose. If it is undefined, the appProtocol
+   * of the Service's port is used.
    */
   private protocol() {
     return this.settings.protocol === "http" ? undefined : this.settings.protocol;

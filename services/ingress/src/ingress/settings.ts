@@ -101,7 +101,10 @@ export function parseAffinity({ affinity, cookie }: Settings): Affinity | undefi
   };
 }
 
-/** As in ingress-nginx, a burst may have several times as many requests as the limit. */
+/**
+ * Converts the rate settings to rate limits. As in ingress-nginx, a burst may have several times as
+ * many requests as the limit.
+ */
 export function parseRateLimits({
   rate: { second, minute, burst, exempt },
 }: Settings): RateLimit[] | undefined {

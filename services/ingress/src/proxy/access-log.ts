@@ -13,7 +13,7 @@ export interface Outcome {
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** "19/Dec/2026:22:15:00 +0000" */
+/** Formats a time for the access log, such as "19/Dec/2026:22:15:00 +0000". */
 function logTime(nowMs: number): string {
   const [date, time] = new Date(nowMs).toISOString().split(/[T.]/) as [string, string];
   const [year, month, day] = date.split("-");
@@ -21,7 +21,7 @@ function logTime(nowMs: number): string {
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);
-/** Control characters and quotes could forge lines or fields. */
+/** Escapes text for the access log. Control characters and quotes could forge lines or fields. */
 const safe = (text: string): string =>
   text.replace(
     /[\0-\x1f"\\\x7f]/g,

@@ -38,7 +38,7 @@ function byWeight({ backends }: Rule, random: Random): Backend | undefined {
   });
 }
 
-/** The value of the affinity cookie for a pod. It doesn't show the pod's address. */
+/** Returns the value of the affinity cookie for a pod. It doesn't show the pod's address. */
 export const stickyValue = (address: string): string =>
   createHash("sha256").update(address).digest("hex").slice(0, 32);
 

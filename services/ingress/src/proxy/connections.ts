@@ -7,7 +7,10 @@ import type { Clock, Timer } from "@flotilla/base";
  * 10 s of being stopped.
  */
 const DRAIN_TIMEOUT_MS = 8_000;
-/** As nginx's keepalive_timeout. The headers of the next request must be complete by then. */
+/**
+ * The idle timeout of a connection, as nginx's keepalive_timeout. The headers of the next request
+ * must be complete by then.
+ */
 export const IDLE_MS = 75_000;
 
 /** Tracks a port's connections so that they can be drained on shutdown, and closes idle ones. */

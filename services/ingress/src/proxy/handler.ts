@@ -303,7 +303,8 @@ function relay(
 }
 
 /**
- * The proxy's CORS headers replace the pod's, because browsers reject responses with duplicates.
+ * Adds the proxy's headers to a pod's response headers. Its CORS headers replace the pod's, because
+ * browsers reject responses with duplicates.
  */
 function overridden(headers: HeaderList, extraHeaders: HeaderList): HeaderList {
   const names = new Set(headerPairs(extraHeaders).map(([name]) => name.toLowerCase()));

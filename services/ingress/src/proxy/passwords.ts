@@ -12,8 +12,8 @@ const md5Crypt = apacheMd5 as unknown as typeof apacheMd5.default;
  */
 const CACHE_SIZE = 1000;
 /**
- * htpasswd accepts no longer ones. MD5-crypt hashes the whole password a few thousand times, for
- * clients that aren't authenticated yet.
+ * The maximum length of a password. htpasswd accepts no longer ones. MD5-crypt hashes the whole
+ * password a few thousand times, for clients that aren't authenticated yet.
  */
 const MAX_PASSWORD_BYTES = 256;
 
@@ -21,7 +21,10 @@ const MAX_PASSWORD_BYTES = 256;
 export class PasswordChecks {
   private readonly known = new Set<string>();
 
-  /** @returns the user's name, or undefined if the name or password is wrong */
+  /**
+   * Checks the credentials of basic authentication.
+   * @returns the user's name, or undefined if the name or password is wrong
+   */
   async check(
     users: ReadonlyMap<string, string>,
     authorization: string | undefined,

@@ -23,9 +23,12 @@ interface Listening {
  * like this.
  */
 const HTTP2_PREFACE = "PRI * HTTP/2";
-/** As ingress-nginx's max-worker-connections. */
+/** The maximum number of connections, as ingress-nginx's max-worker-connections. */
 const MAX_CONNECTIONS = 16_384;
-/** As nginx's http2_max_concurrent_streams. Node's default is unlimited. */
+/**
+ * The limit on concurrent HTTP/2 streams, as nginx's http2_max_concurrent_streams. Node's default
+ * is unlimited.
+ */
 const HTTP2_SETTINGS = { maxConcurrentStreams: 128 };
 
 /**
@@ -170,7 +173,8 @@ type OnRequest = (
 type OnUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
 
 /**
- * A plaintext server for HTTP/1.1 and h2c, which it distinguishes by a connection's first bytes.
+ * Creates a plaintext server for HTTP/1.1 and h2c, which it distinguishes by a connection's first
+ * bytes.
  */
 function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade): Server {
   const h1 = http.createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, handle);

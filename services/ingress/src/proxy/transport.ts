@@ -4,15 +4,15 @@ import type { Protocol } from "../routing/route.ts";
 
 /** One attempt to send a request to a pod. */
 export interface Outbound {
-  /** "host:port". */
+  /** The pod's address, as "host:port". */
   address: string;
   protocol: Protocol;
   method: string;
   /** Path and query. */
   path: string;
-  /** Includes "host", but no hop-by-hop headers. */
+  /** The request headers. They include "host", but no hop-by-hop headers. */
   headers: HeaderList;
-  /** Undefined if the request has none. */
+  /** The request body. Undefined if the request has none. */
   body: Readable | undefined;
   /** The protocol that the client wants to upgrade to, such as "websocket". */
   upgrade?: string;
@@ -50,7 +50,10 @@ export class AttemptError extends Error {
 }
 
 export interface Transport {
-  /** @throws AttemptError */
+  /**
+   * Sends a request to a pod, and resolves to its response.
+   * @throws AttemptError
+   */
   send(outbound: Outbound): Promise<Inbound>;
   close(): void;
 }

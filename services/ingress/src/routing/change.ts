@@ -8,7 +8,7 @@ export interface RequestUrl {
   port: number;
   /** The path in the form that the client sent. */
   path: string;
-  /** "?a=b", or "". */
+  /** The query string, such as "?a=b", or "". */
   search: string;
 }
 
@@ -86,7 +86,10 @@ export function changeHeaders(headers: HeaderList, change: HeaderChange | undefi
   return kept;
 }
 
-/** @param shouldRemove is called with each name in lowercase */
+/**
+ * Returns the headers without those that `shouldRemove` selects.
+ * @param shouldRemove is called with each name in lowercase
+ */
 export function withoutHeaders(
   headers: HeaderList,
   shouldRemove: (name: string) => boolean,

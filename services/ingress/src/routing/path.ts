@@ -28,10 +28,16 @@ export function routedPath(raw: string): string | undefined {
   return `/${kept.join("/")}${trailingSlash ? "/" : ""}`;
 }
 
-/** The lookbehind keeps the search linear in a path with many slashes. */
+/**
+ * Removes a path's trailing slashes. The lookbehind keeps the search linear in a path with many
+ * slashes.
+ */
 export const trimTrailingSlash = (path: string): string => path.replace(/(?<!\/)\/+$/, "");
 
-/** @param path as returned by `routedPath` */
+/**
+ * Whether a request's path satisfies a route's path match.
+ * @param path as returned by `routedPath`
+ */
 export function matchesPath(match: PathMatch, path: string): boolean {
   if (match.kind === "regex") return match.pattern.test(path);
   if (match.kind === "exact") return path === match.value;

@@ -1,9 +1,12 @@
 import { checkProgramSize, compilePattern } from "@flotilla/api/custom/regex.ts";
 import { findFrom } from "@flotilla/api/custom/regex-search.ts";
 
-/** Matching costs up to the length of the text times the number of instructions. */
+/**
+ * The maximum size of a compiled pattern. Matching costs up to the length of the text times the
+ * number of instructions.
+ */
 const MAX_INSTRUCTIONS = 1_000;
-/** A rewrite target can name `$0` to `$9`. */
+/** The number of the last usable capture group. A rewrite target can name `$0` to `$9`. */
 const LAST_GROUP = 9;
 
 /** A regular expression from an Ingress or a route. It runs with RE2, which doesn't backtrack. */

@@ -41,8 +41,8 @@ export interface Redirect {
   scheme?: "http" | "https";
   host?: string;
   /**
-   * Undefined: the port that belongs to a changed scheme, or else the port at which the request
-   * came in.
+   * The port to redirect to. It defaults to the port of a changed scheme, or else the port at which
+   * the request came in.
    */
   port?: number;
   path?: PathChange;
@@ -52,7 +52,10 @@ export interface Redirect {
 
 export interface Rewrite {
   host?: string;
-  /** A template can use the groups that the route's regular expression has captured: "/$2". */
+  /**
+   * How the path is rewritten. A template can use the groups that the route's regular expression
+   * has captured: "/$2".
+   */
   path?: PathChange | { kind: "template"; value: string };
 }
 
@@ -61,7 +64,7 @@ export type Protocol = "http" | "https" | "h2c" | "h2";
 
 /** A Service port, whose ready endpoints receive the requests. */
 export interface Target {
-  /** "namespace/name". */
+  /** The Service, as "namespace/name". */
   service: string;
   /** The port's name in EndpointSlices. Empty if the service has only one port. */
   portName: string;
@@ -72,8 +75,8 @@ export interface Target {
 export interface Backend {
   weight: number;
   /**
-   * Undefined if the route refers to something that doesn't exist or must not be used. Such a share
-   * of requests fails.
+   * The Service port that receives the requests. Undefined if the route refers to something that
+   * doesn't exist or must not be used. Such a share of requests fails.
    */
   target: Target | undefined;
   requestHeaders?: HeaderChange;
@@ -81,7 +84,7 @@ export interface Backend {
 }
 
 export interface Cors {
-  /** "*", or origins such as "https://*.example.com:8443". */
+  /** The allowed origins: "*", or origins such as "https://*.example.com:8443". */
   origins: readonly string[];
   methods: string;
   headers: string;
@@ -131,7 +134,7 @@ export interface ExternalAuth {
 }
 
 export interface Limits {
-  /** 0 means no limit. */
+  /** The maximum size of a request body. 0 means no limit. */
   bodyBytes: number;
   connectMs: number;
   /** Read timeout between two chunks of a response. 0 means no limit. */
@@ -165,7 +168,10 @@ export interface BandwidthLimit {
 
 /** Handles requests if no pod is ready, or if the response has one of the `codes`. */
 export interface DefaultBackend {
-  /** Undefined: the proxy responds as for an unknown host. */
+  /**
+   * The Service port that receives the requests. If it is undefined, the proxy responds as for an
+   * unknown host.
+   */
   target: Target | undefined;
   codes: readonly number[];
   /** Headers that identify the request's original backend. */

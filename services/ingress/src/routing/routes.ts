@@ -5,7 +5,7 @@ import type { Match, Route, ValueMatch } from "./route.ts";
 /** The request attributes that routes match on. */
 export interface RequestAttributes {
   method: string;
-  /** As returned by `routedPath`. */
+  /** The request's path, as returned by `routedPath`. */
   path: string;
   /** The text after "?", or "". */
   query: string;

@@ -43,7 +43,7 @@ export interface TestRequest {
   headers?: Record<string, string>;
   body?: string;
   tls?: boolean;
-  /** Default: the port for Ingresses. */
+  /** The port to connect to. It defaults to the port for Ingresses. */
   port?: number;
 }
 

@@ -7,7 +7,10 @@ import type { UdpFlow } from "@flotilla/linux/conntrack.ts";
 /** The serving endpoints of each UDP address of a Service. All are written "ip:port". */
 export type ServingEndpoints = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** As upstream, it omits Services without serving endpoints, whose clients stay where they are. */
+/**
+ * Lists the serving endpoints of each UDP Service address. As upstream, it omits Services without
+ * serving endpoints, whose clients stay where they are.
+ */
 export function listServingEndpoints(rules: Iterable<Rule>): ServingEndpoints {
   const serving = new Map<string, Set<string>>();
   for (const rule of rules) {
@@ -18,7 +21,10 @@ export function listServingEndpoints(rules: Iterable<Rule>): ServingEndpoints {
   return serving;
 }
 
-/** A flow that began before its Service had rules is stale, too: it leads to no endpoint at all. */
+/**
+ * Whether a UDP flow to a Service leads to none of its serving endpoints. A flow that began before
+ * its Service had rules is stale, too: it leads to no endpoint at all.
+ */
 export function isStale({ destination, translated }: UdpFlow, serving: ServingEndpoints): boolean {
   const endpoints = serving.get(joinHostPort(destination.host, destination.port));
   return endpoints !== undefined && !endpoints.has(joinHostPort(translated.host, translated.port));

@@ -6,7 +6,10 @@ export class EndpointNumbers {
   private readonly numbers = new Map<string, number>();
   private last = 0;
 
-  /** @param endpoint identifies it, also among different rules if these treat it differently */
+  /**
+   * Returns an endpoint's number, and assigns one if it has none.
+   * @param endpoint identifies it, also among different rules if these treat it differently
+   */
   of(endpoint: string): number {
     const known = this.numbers.get(endpoint);
     if (known !== undefined) return known;

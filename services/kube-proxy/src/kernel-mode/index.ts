@@ -13,8 +13,8 @@ import { KernelForwarder } from "./kernel-forwarder.ts";
 export const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
 
 /**
- * The nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of the same
- * name (KEP-3866).
+ * Creates the nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of
+ * the same name (KEP-3866).
  */
 export function kernelMode(
   deps: Pick<ModeDeps, "clock" | "log" | "serviceRanges">,

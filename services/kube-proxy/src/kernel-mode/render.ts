@@ -11,7 +11,7 @@ import {
 } from "../nft/ruleset.ts";
 import type { EndpointNumbers } from "./endpoint-numbers.ts";
 
-/** Same table name as upstream. */
+/** The name of the nftables table, which is the same as upstream's. */
 export const TABLE = "kube-proxy";
 
 export interface NetworkConfig {
@@ -34,9 +34,9 @@ const MASQUERADE_MARK = 0x8000_0000;
 const MAX_SIZE = 32_768;
 
 /**
- * There is one chain per size, which picks among that many endpoints. A Service with more than 32
- * uses one of the large sizes and lists its endpoints repeatedly, so that each gets about the same
- * share. The chains therefore never change.
+ * The sizes of the load-balancing chains. There is one chain per size, which picks among that many
+ * endpoints. A Service with more than 32 uses one of the large sizes and lists its endpoints
+ * repeatedly, so that each gets about the same share. The chains therefore never change.
  */
 const SIZES = [...Array.from({ length: 32 }, (_, i) => i + 1), 512, 4096, MAX_SIZE];
 const MIN_ROUNDS = 8;

@@ -45,8 +45,9 @@ const MAX_DEBOUNCE_MS = 500;
 const RESYNC_MS = 60_000;
 const RETRY_MS = 5_000;
 /**
- * A previous process may have left rules for policies that have since been deleted. Removing them
- * is delayed by this long, to stay off the critical path of cluster startup.
+ * The delay before leftover rules are removed. A previous process may have left rules for policies
+ * that have since been deleted. The delay keeps their removal off the critical path of cluster
+ * startup.
  */
 const CLEAN_UP_MS = 10_000;
 /** How often the events of policies are repeated while they can't be enforced. */

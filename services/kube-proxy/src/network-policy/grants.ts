@@ -87,6 +87,7 @@ export class Grants {
   }
 
   /**
+   * Returns the grants for one peer and one port of a rule.
    * @param server the pod to which a port's name belongs. Undefined for egress, where each server
    *   may use another number.
    */

@@ -14,7 +14,7 @@ export interface PodInfo {
   labels: Record<string, string>;
   node: string;
   ips: readonly string[];
-  /** Its named container ports. */
+  /** The pod's named container ports. */
   ports: readonly { name: string; protocol: Protocol; port: number }[];
 }
 

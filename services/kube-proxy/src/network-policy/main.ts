@@ -11,7 +11,7 @@ const FLAGS = {
 } satisfies FlagSpecs;
 
 const SUMMARY = "Enforces NetworkPolicies on a node that runs upstream's kube-proxy.";
-/** A node has no bridge before its first pod. */
+/** How often the node's bridges are checked. A node has no bridge before its first pod. */
 const BRIDGE_CHECK_MS = 1000;
 
 await runMain("network-policy", SUMMARY, FLAGS, async (flags, deps) => {

@@ -15,7 +15,10 @@ import type { Grant } from "./grants.ts";
 
 export const TABLE = "flotilla-policy";
 
-/** Set in the mark of connections whose first packet was seen from the server's side. */
+/**
+ * The bit that is set in the mark of connections whose first packet was seen from the server's
+ * side.
+ */
 const REVERSED = "0x08000000";
 /**
  * Start of the ephemeral port range (net.ipv4.ip_local_port_range), which servers usually don't
@@ -244,8 +247,8 @@ function matchOthers(
 }
 
 /**
- * The order must not depend on which pod came first, or the text would differ although the rules
- * are the same.
+ * Returns a map's entries, sorted by key. The order must not depend on which pod came first, or the
+ * text would differ although the rules are the same.
  */
 const sorted = <V>(map: ReadonlyMap<string, V>): [string, V][] =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1));

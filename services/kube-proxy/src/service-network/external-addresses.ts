@@ -10,7 +10,7 @@ export interface Routing {
   log: Logger;
   /** Runs `ip` commands in the node's root namespace, for the IP family of `address`. */
   outside(address: string, ...lines: string[]): Promise<void>;
-  /** The same in the service namespace. */
+  /** Runs `ip` commands in the service namespace, for the family of `address`. */
   inside(address: string, ...lines: string[]): Promise<void>;
   /** Lists the routing rules of the node's root namespace, as `ip rule` prints them. */
   rules(family: IpFamily): Promise<string>;

@@ -42,7 +42,10 @@ export class ServiceNamespace {
   private readonly joined = new Set<IpFamily>();
   private readonly external: ExternalAddresses;
 
-  /** @throws Error if this process may not create namespaces or change routes */
+  /**
+   * Creates the service namespace, and connects it to the node.
+   * @throws Error if this process may not create namespaces or change routes
+   */
   static async create(deps: ServiceNamespaceDeps): Promise<ServiceNamespace> {
     const namespace = new ServiceNamespace(deps);
     await namespace.join();

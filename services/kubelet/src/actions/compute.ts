@@ -188,7 +188,7 @@ interface KillDecision {
   restarts: boolean;
 }
 
-/** Returns undefined if the running container can stay. */
+/** Decides whether to kill a running container. Returns undefined if it can stay. */
 function killDecision(
   pod: Pod,
   container: Container,

@@ -4,10 +4,11 @@ import { unlessErrorCode } from "@flotilla/base";
 import type { RestartFaults } from "./restart-delays.ts";
 
 /**
- * The fault `pod-failure` keeps containers stopped by a file in the kubelet's root directory, which
- * is named `keep-stopped.POD_UID.FAULT_ID` (cluster/node-agent/src/faults/stopped-containers.ts
- * writes it). It contains the Unix time in milliseconds at which it expires, followed by the names
- * of the containers. Without names it applies to all of them.
+ * The name prefix of the files that keep containers stopped. The fault `pod-failure` keeps
+ * containers stopped by a file in the kubelet's root directory, which is named
+ * `keep-stopped.POD_UID.FAULT_ID` (cluster/node-agent/src/faults/stopped-containers.ts writes it).
+ * It contains the Unix time in milliseconds at which it expires, followed by the names of the
+ * containers. Without names it applies to all of them.
  */
 const HOLD_PREFIX = "keep-stopped.";
 

@@ -26,7 +26,10 @@ const SIGNERS = {
   server: "kubernetes.io/kubelet-serving",
 };
 const POLL_MS = 500;
-/** `certificateWaitTimeout` of client-go's certificate manager. */
+/**
+ * How long to wait for a certificate to be signed, as `certificateWaitTimeout` of client-go's
+ * certificate manager.
+ */
 const SIGNING_TIMEOUT_MS = 15 * 60_000;
 
 export interface BootstrapDeps {
@@ -65,7 +68,7 @@ export async function bootstrap(
   }
 }
 
-/** The path of a certificate and its key. */
+/** Returns the path of a certificate and its key. */
 export const certificateFile = (directory: string, use: CertificateUse = "client"): string =>
   join(directory, `kubelet-${use}-current.pem`);
 

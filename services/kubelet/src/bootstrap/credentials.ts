@@ -52,8 +52,9 @@ function isKubeconfigValid({ clock, log, readFile }: CredentialDeps, path: strin
 }
 
 /**
- * A kubelet that rotates its certificate uses the one in `directory`, whatever its kubeconfig says.
- * The kubeconfig's only serves to replace one that is missing or has expired.
+ * Switches a client configuration to the rotated certificate. A kubelet that rotates its
+ * certificate uses the one in `directory`, whatever its kubeconfig says. The kubeconfig's only
+ * serves to replace one that is missing or has expired.
  * @throws Error if it is corrupt
  */
 export function withRotatedCertificate(

@@ -5,7 +5,7 @@ import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
-/** As in client-go's certificate manager. */
+/** The backoff after a failed renewal, as in client-go's certificate manager. */
 const RETRY_BACKOFF = { initialMs: 2_000, maxMs: 32_000, jitter: 0.1 };
 /**
  * How often the wall clock is read. One long timer would be late, because timers stop while the

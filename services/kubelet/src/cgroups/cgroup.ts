@@ -32,7 +32,7 @@ export interface CgroupUsage {
   io: DeviceIo[];
   processes?: number;
   limits: { cpuPeriodUs?: number; cpuQuotaUs?: number; cpuShares?: number; memoryBytes?: number };
-  /** Undefined with cgroups v1, which don't measure it. */
+  /** The cgroup's Pressure Stall Information. Undefined with cgroups v1, which don't measure it. */
   pressures?: PressureStalls;
 }
 

@@ -2,21 +2,21 @@ import { readFile } from "node:fs/promises";
 
 /** How long tasks were stalled on a resource (Pressure Stall Information, KEP-4205). */
 export interface PressureStall {
-  /** While at least one process waited, and while all of them did. */
+  /** The stalls during which at least one process waited (`some`), or all of them did (`full`). */
   some: StallStats;
   full: StallStats;
 }
 
 interface StallStats {
-  /** In nanoseconds, as in the Summary API. */
+  /** The total stall time in nanoseconds, as in the Summary API. */
   total: number;
-  /** Percent of the last 10, 60 and 300 seconds. */
+  /** The stalled share of the last 10, 60 and 300 seconds, in percent. */
   avg10: number;
   avg60: number;
   avg300: number;
 }
 
-/** A resource is undefined if the kernel doesn't measure it. */
+/** The stalls on each resource. A resource is undefined if the kernel doesn't measure it. */
 export type PressureStalls = Record<"cpu" | "memory" | "io", PressureStall | undefined>;
 
 /**
@@ -30,7 +30,10 @@ export async function readPressures(
   return { cpu: parsePressure(cpu), memory: parsePressure(memory), io: parsePressure(io) };
 }
 
-/** A kernel without Pressure Stall Information has no such files, or refuses to read them. */
+/**
+ * Reads the node's pressure stalls. A kernel without Pressure Stall Information has no such files,
+ * or refuses to read them.
+ */
 export const nodePressures = (): Promise<PressureStalls> =>
   readPressures((resource) => readFile(`/proc/pressure/${resource}`, "utf8").catch(() => ""));
 

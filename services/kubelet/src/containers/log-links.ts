@@ -5,7 +5,7 @@ import { readdir, readlink, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 
-/** File names have at most 255 bytes. */
+/** The maximum length of a link's name without its extension. File names have at most 255 bytes. */
 const MAX_NAME_LENGTH = 255 - ".log".length;
 
 /**

@@ -16,7 +16,7 @@ export interface SandboxSetting {
   hostname: string;
   dns: cri.DNSConfig;
   cgroupRoot: string;
-  /** As `KubeletConfig.podPidsLimit`. */
+  /** The maximum number of processes and threads in the pod. Only a positive one applies. */
   pidsLimit?: number | undefined;
   /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
@@ -66,13 +66,17 @@ export function sandboxConfig(
   });
 }
 
-/** Upstream's kubelet writes the limit to the pod's cgroup itself. Here the runtime has that. */
+/**
+ * Returns the resources of a pod's cgroup, including its PID limit. Upstream's kubelet writes that
+ * limit itself, but here the runtime owns the cgroup.
+ */
 function sandboxResources(pod: Pod, { pidsLimit = -1 }: SandboxSetting) {
   const resources = podResources(pod);
   return pidsLimit > 0 ? { ...resources, unified: { "pids.max": String(pidsLimit) } } : resources;
 }
 
 /**
+ * Returns the CRI namespace options for a pod or one of its containers.
  * @param targetId the container whose PID namespace the new one joins (targetContainerName of
  *   ephemeral containers), or ""
  */

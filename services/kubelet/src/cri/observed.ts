@@ -18,7 +18,10 @@ export interface ObservedSandbox {
   attempt: number;
   ready: boolean;
   createdAtMs: number;
-  /** Empty in the host network, and as long as the sandbox has no address. */
+  /**
+   * The sandbox's IPs. The list is empty in the host network, and as long as the sandbox has no
+   * address.
+   */
   ips: string[];
 }
 

@@ -3,7 +3,7 @@ import * as cri from "@flotilla/rpc/cri";
 import { ms } from "./observed.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** 128 plus the number of SIGKILL. */
+/** The exit code of a killed container: 128 plus the number of SIGKILL. */
 const KILLED = 137;
 /** For this long after a container's exit, the runtime may not know the reason yet. */
 const RECENT_MS = 1_000;

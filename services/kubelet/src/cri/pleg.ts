@@ -3,7 +3,7 @@ import { ExitEvents } from "./exit-events.ts";
 import type { PodCache } from "./pod-cache.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** The period without events, as upstream. */
+/** The relist period while the runtime delivers no events, as upstream. */
 const RELIST_PERIOD_MS = 1_000;
 /**
  * The relist period while the runtime delivers events. It catches what no event reports, such as a

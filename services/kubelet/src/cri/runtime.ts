@@ -7,7 +7,7 @@ export type ProcFile = "cgroup" | "net/dev";
 
 /** The init process of a container. */
 export interface MainProcess {
-  /** In the runtime's PID namespace. */
+  /** The PID in the runtime's PID namespace. */
   pid: number;
   /** The current contents of files below /proc/PID, if the kubelet can't see the process. */
   procFiles?: Record<ProcFile, string>;
@@ -22,8 +22,9 @@ export interface Runtime {
   /** Returns the runtime daemon's process. Only Flotilla's runtimes report it. */
   daemonProcess(): Promise<ProcessId | undefined>;
   /**
-   * RunPodSandbox, CreateContainer and StartContainer have no timeout. The runtime would continue
-   * working on them, so they must not be retried while in flight.
+   * Creates and starts a sandbox. RunPodSandbox, CreateContainer and StartContainer have no
+   * timeout. The runtime would continue working on them, so they must not be retried while in
+   * flight.
    */
   runPodSandbox(
     config: cri.PodSandboxConfig,
@@ -54,7 +55,7 @@ export interface Runtime {
   reopenContainerLog(id: string): Promise<void>;
   listContainers(labels?: Record<string, string>): Promise<cri.Container[]>;
   containerStatus(id: string): Promise<cri.ContainerStatus>;
-  /** Returns undefined if the runtime doesn't report the process. */
+  /** Returns a container's init process, or undefined if the runtime doesn't report it. */
   mainProcess(id: string): Promise<MainProcess | undefined>;
   /**
    * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be
@@ -79,6 +80,7 @@ export interface Runtime {
    */
   imageDirectory(): Promise<string | undefined>;
   /**
+   * Returns an image's status, or undefined if the image isn't present.
    * @param runtimeHandler the handler whose images are searched, since each one may have its own
    */
   imageStatus(image: string, runtimeHandler: string): Promise<cri.Image | undefined>;

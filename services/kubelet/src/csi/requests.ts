@@ -113,7 +113,8 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
 };
 
 /**
- * A request carries one access mode. Like upstream, we send the volume's first.
+ * Builds the volume capability of a CSI request. A request carries one access mode. Like upstream,
+ * we send the volume's first.
  * @param group the pod's fsGroup, if the driver applies it itself
  * @param supportsMultiWriter whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */

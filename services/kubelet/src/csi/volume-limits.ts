@@ -3,7 +3,10 @@ import { type Clock, type Logger, sleep } from "@flotilla/base";
 import { formatError } from "../errors.ts";
 import type { CsiDriver } from "./driver.ts";
 
-/** The shortest period that a CSIDriver may set. */
+/**
+ * How often volume limits are checked for a due refresh. It is the shortest period that a CSIDriver
+ * may set.
+ */
 const POLL_INTERVAL_MS = 10_000;
 
 interface Deps {

@@ -63,8 +63,8 @@ const PLUGINS = "plugins/kubernetes.io/csi";
 const DATA = "vol_data.json";
 
 /**
- * Any other error must fail the caller. Otherwise a volume would count as unused, and be detached
- * while it is mounted.
+ * A rejection handler that turns a missing path into undefined. Any other error must fail the
+ * caller. Otherwise a volume would count as unused, and be detached while it is mounted.
  */
 const undefinedIfAbsent = ignoreErrorCodes("ENOENT", "ENOTDIR");
 const namesIn = async (directory: string): Promise<string[]> =>
@@ -336,7 +336,10 @@ export class CsiVolumes {
     );
   }
 
-  /** @param step begins the error message */
+  /**
+   * Returns the registered driver with this name, or throws.
+   * @param step begins the error message
+   */
   private driver(name: string, step = ""): CsiDriver {
     const driver = this.deps.driver(name);
     if (driver) return driver;

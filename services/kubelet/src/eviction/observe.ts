@@ -53,7 +53,10 @@ function readProc(path: string): string {
   }
 }
 
-/** As upstream, what is available is the capacity minus the working set. */
+/**
+ * Measures the memory of the node's cgroup. As upstream, what is available is the capacity minus
+ * the working set.
+ */
 function cgroupMemory({ path, memoryBytes }: NodeCgroup): Observation | undefined {
   const usage = readUsage(path);
   return (

@@ -19,7 +19,7 @@ export interface EvictionCandidate {
   disk: ReadonlyMap<string, number>;
   /** The emptyDir volumes on disk, by name. Empty if they weren't measured. */
   volumes: ReadonlyMap<string, number>;
-  /** The number of its processes and threads, if they were counted. */
+  /** The number of the pod's processes and threads, if they were counted. */
   processes?: number;
 }
 

@@ -8,11 +8,17 @@ import type { HollowNodeDeps } from "./node.ts";
 import { type HollowServerConfig, startHollowServer } from "./server.ts";
 import { RequestWindow } from "./window.ts";
 
-/** Enough to keep the API servers busy, and to let etcd commit many writes at once. */
+/**
+ * The maximum number of concurrent API requests. It is enough to keep the API servers busy, and to
+ * let etcd commit many writes at once.
+ */
 const MAX_REQUESTS_IN_FLIGHT = 64;
 
 export interface HollowNodesConfig {
-  /** Its user must be allowed to impersonate nodes, as an administrator is. */
+  /**
+   * The API client's configuration. Its user must be allowed to impersonate nodes, as an
+   * administrator is.
+   */
   client: ClientConfig;
   pools: readonly HollowPool[];
   /** Defaults to a free port on 127.0.0.1. */
@@ -25,9 +31,9 @@ export interface HollowNodesConfig {
 }
 
 export interface HollowNodes extends Component {
-  /** See `Fleet.apply`. */
+  /** Brings the nodes into the desired state. See `Fleet.apply`. */
   apply(desired: DesiredNodes): void;
-  /** See `Fleet.starting`. */
+  /** Returns how many nodes are still starting. See `Fleet.starting`. */
   starting(): number;
 }
 

@@ -14,8 +14,8 @@ import { createNodeHttp2 } from "@flotilla/client/rest/node-http2.ts";
 import type { BaseDeps } from "@flotilla/process";
 
 /**
- * With two watches for each node, this many gRPC connections stay far below the limit of streams on
- * one.
+ * The number of gRPC connections to each API server. With two watches for each node, they stay far
+ * below the limit of streams on a connection.
  */
 const CONNECTIONS_PER_SERVER = 2;
 
@@ -68,9 +68,10 @@ export function connect(
 }
 
 /**
- * Every kubelet watches all objects of these kinds. Hollow nodes share one copy, since thousands
- * wouldn't fit in memory. Services only become environment variables, which nothing reads and which
- * would slow down the start of each pod, so one of them is enough.
+ * The kinds whose informers are shared. Every kubelet watches all objects of these kinds. Hollow
+ * nodes share one copy, since thousands wouldn't fit in memory. Services only become environment
+ * variables, which nothing reads and which would slow down the start of each pod, so one of them is
+ * enough.
  */
 const SHARED_KINDS = new Map<
   ResourceType<unknown>,

@@ -8,19 +8,19 @@ import { HollowNode, type HollowNodeDeps } from "./node.ts";
  */
 const MAX_BOOTING = 64;
 /**
- * A node that takes longer, for example because it is partitioned, keeps booting but lets the next
- * one begin.
+ * How long a booting node may hold up the next. A node that takes longer, for example because it is
+ * partitioned, keeps booting but lets the next one begin.
  */
 const MAX_BOOT_MS = 10_000;
-/** The default of upstream's kubelet. */
+/** The default duration of a node's lease, as in upstream's kubelet. */
 const LEASE_DURATION_SECONDS = 40;
 
 /** The nodes that should exist, and the names of those that have a fault. */
 export interface DesiredNodes {
   pools: readonly HollowPool[];
   /**
-   * Each node renews its lease four times in this time. Defaults to 40. All nodes reboot if it
-   * changes.
+   * The duration of node leases. Each node renews its lease four times in this time. Defaults to
+   * 40. All nodes reboot if it changes.
    */
   leaseDurationSeconds?: number | undefined;
   down?: readonly string[];
@@ -105,7 +105,10 @@ export class Fleet {
   }
 }
 
-/** @throws Error that lists the problems of the first invalid pool */
+/**
+ * Validates pools of hollow nodes.
+ * @throws Error that lists the problems of the first invalid pool
+ */
 export function validatePools(pools: readonly HollowPool[]): void {
   for (const [i, pool] of pools.entries()) {
     const problems = validateHollowPool(pool).list.map(

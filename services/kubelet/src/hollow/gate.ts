@@ -53,7 +53,7 @@ function coalesced(clock: Clock, delayMs: number): number {
  * SIGSTOP, and dropping them ends it like SIGKILL.
  */
 export class Boot {
-  /** Closed while the node is paused. */
+  /** The gate for the node's code. It is closed while the node is paused. */
   readonly cpu = new Gate();
   readonly clock: Clock;
   private readonly timers = new Set<Timer>();

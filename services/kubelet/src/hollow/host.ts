@@ -11,7 +11,10 @@ const DISK_BYTES = 2 ** 40;
 
 const nothing = async () => {};
 
-/** Nothing reads the files of a container that has no process, so they are discarded. */
+/**
+ * The files of a hollow node. Nothing reads the files of a container that has no process, so they
+ * are discarded.
+ */
 const NO_FILES: HostFiles = {
   read: () => "",
   readTail: async () => "",
@@ -59,7 +62,7 @@ const NO_RESTART_FAULTS: Host["restartFaults"] = {
   watch() {},
 };
 
-/** The host of a hollow node, without disk, network or static pods. */
+/** Creates the host of a hollow node, without disk, network or static pods. */
 export const hollowHost = (node: string, capacity: ResourceList, { execSync }: Runtime): Host => ({
   ...simulatedHardware(node),
   resources: {

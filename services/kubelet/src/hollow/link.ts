@@ -7,9 +7,9 @@ import type { RequestWindow } from "./window.ts";
 /** After this time a client gives up on a request that gets no response. */
 const TIMEOUT_MS = 10_000;
 /**
- * A kubelet retries several times a second, because its API server may be starting on the same
- * node. Thousands of them would use up the CPU that this server needs, so errors are delayed, up to
- * the longest backoff of upstream's lease controller.
+ * The backoff with which errors reach a kubelet. A kubelet retries several times a second, because
+ * its API server may be starting on the same node. Thousands of them would use up the CPU that this
+ * server needs, so errors are delayed, up to the longest backoff of upstream's lease controller.
  */
 const ERROR_DELAY = { initialMs: 250, maxMs: 7_000, jitter: 0.5 };
 
@@ -66,7 +66,7 @@ export class Link implements ApiClient {
     }
   }
 
-  /** The connections belong to all nodes. */
+  /** Does nothing, because the connections belong to all nodes. */
   close(): void {}
 
   private get isConnected(): boolean {

@@ -24,7 +24,10 @@ import { hollowHost } from "./host.ts";
 import { Link } from "./link.ts";
 import type { RequestWindow } from "./window.ts";
 
-/** Nothing on a hollow node changes without an event, so polling is only a safety net. */
+/**
+ * The period of a hollow kubelet's polling loops. Nothing on a hollow node changes without an
+ * event, so polling is only a safety net.
+ */
 const POLL_PERIOD_MS = 3_600_000;
 /** An unchanged status is written this often (upstream's nodeStatusReportFrequency). */
 const STATUS_PERIOD_MS = 300_000;
@@ -48,11 +51,11 @@ export interface HollowNodeDeps {
  */
 export class HollowNode {
   readonly spec: HollowNodeSpec;
-  /** Closed during a partition. */
+  /** The gate for the node's traffic. It is closed during a partition. */
   readonly network = new Gate();
   private readonly deps: HollowNodeDeps;
   private readonly runtime: SimulatedRuntime;
-  /** Undefined while the node is off. */
+  /** The node's current boot and its kubelet. Undefined while the node is off. */
   private running: { boot: Boot; kubelet: Kubelet; hasBooted: boolean } | undefined;
 
   constructor(deps: HollowNodeDeps, spec: HollowNodeSpec) {
@@ -141,7 +144,8 @@ export class HollowNode {
 }
 
 /**
- * The runtime's timers belong to the node's current boot, so that they are paused and lost with it.
+ * The time source of a hollow node's runtime. The runtime's timers belong to the node's current
+ * boot, so that they are paused and lost with it.
  */
 class NodeTime implements RuntimeTime {
   readonly epochMs = 0;
@@ -173,7 +177,8 @@ class NodeTime implements RuntimeTime {
 }
 
 /**
- * The runtime keeps each container's configuration. Its details would be much of a pod's memory.
+ * Wraps a runtime to drop the details of container configurations. The runtime keeps each
+ * configuration, and they would be much of a pod's memory.
  */
 const withoutDetails = (runtime: Runtime): Runtime => ({
   ...runtime,

@@ -11,7 +11,7 @@ const EXPLANATION =
 export interface HollowServerConfig {
   /** The InternalIP of all nodes. */
   address: string;
-  /** 0 lets the system choose a port. */
+  /** The port to listen on. 0 lets the system choose a port. */
   port: number;
 }
 

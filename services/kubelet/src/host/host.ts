@@ -29,7 +29,10 @@ export interface Host extends NodeHardware {
   readonly restartFaults: RestartFaults;
   /** Limits how many containers start at the same time. */
   readonly startSlots: Slots;
-  /** @param changed called when devices are added or removed, or their health changes */
+  /**
+   * Creates the device manager.
+   * @param changed called when devices are added or removed, or their health changes
+   */
   createDevices(changed: () => void): Devices;
   /** Returns the CSI and DRA plugins, or undefined if the host can't run any. */
   createPlugins(deps: NodePluginDeps): NodePlugins | undefined;

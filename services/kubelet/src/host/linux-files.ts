@@ -14,6 +14,7 @@ import { openSubPath, prepareSubPath, subPathError } from "../volumes/sub-path.t
 import { type BindMount, mountSubPath } from "../volumes/sub-path-mount.ts";
 
 /**
+ * Implements `HostFiles` on the node's file system.
  * @param root the kubelet's root directory
  * @param bindMount mounts subPaths for runtimes that don't check them again
  */

@@ -53,7 +53,10 @@ export class ImageGCManager {
     return this.settings.highPercent < 100;
   }
 
-  /** @param measure returns the size of the file system that contains a path */
+  /**
+   * Collects unused images periodically, until the signal is aborted.
+   * @param measure returns the size of the file system that contains a path
+   */
   async run(measure: (path: string) => Promise<Disk>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted && (this.enabled || this.settings.maxAgeMs > 0)) {
       try {

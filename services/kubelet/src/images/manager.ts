@@ -53,7 +53,7 @@ export class ImageManager {
   private readonly failures = new Map<string, string>();
   private readonly failed = new Map<string, number>();
   private readonly pulls = new SharedPulls<Pulled>();
-  /** Undefined if images are pulled in parallel. */
+  /** The queue that serializes pulls. Undefined if images are pulled in parallel. */
   private readonly queue: Mutex | undefined;
 
   constructor(deps: ImageManager["deps"], records: PullRecords, { serial = false } = {}) {

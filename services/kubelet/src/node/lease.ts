@@ -3,7 +3,10 @@ import { type Clock, type Logger, rfc3339Micro, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 const NAMESPACE = "kube-node-lease";
-/** While the cluster starts, and with `--api-failover`. Otherwise the backoff is upstream's. */
+/**
+ * The retry delay for lease updates while the cluster starts, and with `--api-failover`. Otherwise
+ * the backoff is upstream's.
+ */
 const RETRY_MS = 500;
 const INITIAL_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 7_000;

@@ -4,7 +4,10 @@ import type { NodeNetwork } from "./network.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
 import type { NodeReport } from "./status.ts";
 
-/** The default of upstream's --node-status-max-images. */
+/**
+ * The maximum number of images in the node's status. It is the default of upstream's
+ * --node-status-max-images.
+ */
 const MAX_IMAGES = 50;
 
 type Fixed = Pick<

@@ -33,7 +33,7 @@ export interface PluginHandler {
 export class PluginManager {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly dir: string;
-  /** By the name that plugins give as their type. */
+  /** The plugin handlers, by the name that plugins give as their type. */
   private readonly types: Readonly<Record<string, PluginHandler>>;
   /**
    * The plugins by socket. Of several instances of a plugin, the one that registered last is used.

@@ -5,8 +5,8 @@ import {
 import { callOnce, grpcJsDial } from "@flotilla/rpc/transport";
 
 /**
- * gRPC's default limit. The response comes from a container, which must not be able to fill the
- * kubelet's memory.
+ * The maximum size of a response, which is gRPC's default limit. The response comes from a
+ * container, which must not be able to fill the kubelet's memory.
  */
 const MAX_RESPONSE_BYTES = 4 << 20;
 

@@ -16,16 +16,17 @@ import {
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
 /**
- * Upstream probes the readiness of a new container in the pod's next two syncs, which are up to one
- * relist of the runtime apart. The period begins after these.
+ * The delay before a new container's second readiness probe. Upstream probes the readiness of a new
+ * container in the pod's next two syncs, which are up to one relist of the runtime apart. The
+ * period begins after these.
  */
 const SECOND_PROBE_MS = 1_000;
 
 /**
- * `flotilla up` would take up to a period longer if the pods in kube-system waited for their next
- * probes. So while the cluster starts, a failed startup or readiness network probe in a container's
- * first seconds is followed by extra ones after 100, 200, 400 ms and so on. They only count if they
- * succeed.
+ * How long a new container may get extra probes. `flotilla up` would take up to a period longer if
+ * the pods in kube-system waited for their next probes. So while the cluster starts, a failed
+ * startup or readiness network probe in a container's first seconds is followed by extra ones after
+ * 100, 200, 400 ms and so on. They only count if they succeed.
  */
 const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
@@ -209,6 +210,7 @@ export class ProbeManager implements ProbeResults {
   }
 
   /**
+   * Runs a probe once, and handles its result.
    * @param isExtra can't be derived from the clock, because the timer of a regular probe may fire
    *   slightly before it is due
    */

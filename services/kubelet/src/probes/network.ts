@@ -19,7 +19,7 @@ const secure = new https.Agent({
   secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }),
 });
 
-/** The same limit as in Go's HTTP client. */
+/** The maximum number of redirects to follow, as in Go's HTTP client. */
 const MAX_REDIRECTS = 10;
 
 /**
@@ -111,7 +111,10 @@ function allHeaders({ headers, repeated = [] }: HttpTarget): Record<string, stri
   return Object.fromEntries(entries);
 }
 
-/** @param connection such as "10.0.0.1:40000->10.0.0.2:80", once it has been established */
+/**
+ * Describes a failed request in the words of Go's HTTP client.
+ * @param connection such as "10.0.0.1:40000->10.0.0.2:80", once it has been established
+ */
 function describeRequestError(
   { host, port }: HttpTarget,
   connection: string | undefined,

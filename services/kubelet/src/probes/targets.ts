@@ -19,8 +19,8 @@ export function resolvePort(
 }
 
 /**
- * Upstream reads a name that none of the container's ports has as a number, and users search for
- * this message.
+ * Returns the error message for an unknown port name. Upstream reads a name that none of the
+ * container's ports has as a number, and users search for this message.
  */
 export const unknownPortMessage = (name: unknown): string =>
   `strconv.Atoi: parsing "${name}": invalid syntax`;
@@ -60,8 +60,8 @@ export function httpTarget(
 }
 
 /**
- * The action's headers replace the defaults, however they are spelled. An empty Accept or
- * User-Agent means that none is sent.
+ * Returns the request headers of an HTTP action. The action's headers replace the defaults, however
+ * they are spelled. An empty Accept or User-Agent means that none is sent.
  */
 function headersOf(
   { httpHeaders = [] }: HttpGet,

@@ -19,7 +19,7 @@ const NAMES: Record<HealthStatus, string> = {
 /** The device health reported by this node's DRA drivers (KEP-4680). */
 export class DeviceHealth {
   private readonly clock: Clock;
-  /** By the driver, and then by the pool and the name of the device. */
+  /** The latest health reports, by the driver, and then by the pool and the name of the device. */
   private readonly reports = new Map<string, Map<string, Health & { untilMs: number }>>();
 
   constructor(clock: Clock) {

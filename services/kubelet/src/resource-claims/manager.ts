@@ -40,7 +40,10 @@ interface ClaimInfo extends Claim {
  * 2. A claim is unprepared only after the last pod that uses it has stopped.
  */
 export class DraManager {
-  /** `changed` is called with a pod's UID when the health of its devices has changed. */
+  /**
+   * The manager's dependencies. `changed` is called with a pod's UID when the health of its devices
+   * has changed.
+   */
   private readonly deps: {
     client: ApiClient;
     clock: Clock;

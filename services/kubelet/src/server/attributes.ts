@@ -3,7 +3,7 @@
  */
 export interface NodeAttributes {
   verb: string;
-  /** One of these subresources is sufficient. */
+  /** The subresources that authorize the request. One of them is sufficient. */
   subresources: readonly string[];
 }
 

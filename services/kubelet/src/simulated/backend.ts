@@ -20,7 +20,7 @@ export interface ContainerSpec {
 export interface Task {
   /** Why the container's command couldn't be executed. Nothing runs then. */
   readonly startError?: string | undefined;
-  /** Undefined if the container has no output. */
+  /** The container's log. Undefined if the container has no output. */
   readonly log?: LogSource;
   /** Sends SIGTERM. SIGKILL follows after the grace period. */
   terminate(graceMs: number): void;

@@ -1,8 +1,8 @@
 import type { KubeletConfig } from "../config.ts";
 
 /**
- * Upstream's defaults, except that nothing is evicted or garbage-collected, since simulated nodes
- * never run out of memory or disk.
+ * Returns the configuration of a simulated kubelet. It has upstream's defaults, except that nothing
+ * is evicted or garbage-collected, since simulated nodes never run out of memory or disk.
  */
 export const simulatedConfig = (nodeName: string, address: string): KubeletConfig => ({
   nodeName,

@@ -92,7 +92,7 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
   };
 }
 
-/** The stream lasts as long as the kubelet's process. */
+/** Streams container exits to a kubelet. The stream lasts as long as the kubelet's process. */
 function watchExits(
   process: RuntimeCaller,
   runtime: SimulatedRuntime,
@@ -118,7 +118,7 @@ function withLabels<T extends Sandbox | SimulatedContainer>(
   );
 }
 
-/** CRI's times are nanoseconds as decimal text. */
+/** Converts milliseconds to a CRI time, which is nanoseconds as decimal text. */
 const nanoseconds = (timeMs: number): string => `${timeMs}000000`;
 
 const listedSandbox = ({ id, config, isReady, createdAtMs }: Sandbox): cri.PodSandbox =>

@@ -14,7 +14,7 @@ export interface PodIdentity {
   readonly uid: string;
 }
 
-/** Is notified of every container that starts or exits. */
+/** An observer that is notified of every container that starts or exits. */
 export interface ContainerObserver {
   started(node: string, pod: PodIdentity): void;
   exited(node: string, pod: PodIdentity): void;
@@ -25,7 +25,7 @@ export interface Sandbox {
   readonly pod: PodIdentity;
   readonly config: PodSandboxConfig;
   readonly createdAtMs: number;
-  /** Undefined if the pod uses the node's network. */
+  /** The pod's IP address. Undefined if the pod uses the node's network. */
   readonly address: string | undefined;
   isReady: boolean;
 }
@@ -99,7 +99,7 @@ const KILLED: Exit = { exitCode: 137, reason: "Error" };
  */
 export class SimulatedRuntime {
   readonly sandboxes = new Map<string, Sandbox>();
-  /** The oldest one comes first. */
+  /** The containers by ID, oldest first. */
   readonly containers = new Map<string, SimulatedContainer>();
   readonly images: ContainerBackend["images"];
   /** Called with the id of each container that exits. */
@@ -114,17 +114,26 @@ export class SimulatedRuntime {
     this.images = options.backend.images;
   }
 
-  /** @throws RpcError (NOT_FOUND) */
+  /**
+   * Returns the sandbox with this ID.
+   * @throws RpcError (NOT_FOUND)
+   */
   sandbox(id: string): Sandbox {
     return this.sandboxes.get(id) ?? notFound("sandbox", id);
   }
 
-  /** @throws RpcError (NOT_FOUND) */
+  /**
+   * Returns the container with this ID.
+   * @throws RpcError (NOT_FOUND)
+   */
   container(id: string): SimulatedContainer {
     return this.containers.get(id) ?? notFound("container", id);
   }
 
-  /** @throws RpcError if the container isn't running */
+  /**
+   * Returns the task of a running container.
+   * @throws RpcError if the container isn't running
+   */
   task(id: string): Task {
     const { state } = this.container(id);
     if (state.kind !== "running") {
@@ -143,6 +152,7 @@ export class SimulatedRuntime {
   }
 
   /**
+   * Creates a sandbox, and returns its ID.
    * @throws RpcError if the pod already has a sandbox with this attempt number, or no address is
    *   free
    */
@@ -211,6 +221,7 @@ export class SimulatedRuntime {
   }
 
   /**
+   * Starts a created container.
    * @throws RpcError if the container has been started or removed, its sandbox has stopped, or its
    *   command doesn't exist
    */

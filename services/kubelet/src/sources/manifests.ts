@@ -41,7 +41,7 @@ export async function watchManifests(
 
 /** The pods of a file, and the text from which they were read. */
 interface Manifest {
-  /** Undefined if the file was never valid. */
+  /** The file's last valid text. Undefined if the file was never valid. */
   text: string | undefined;
   pods: Pod[];
 }
@@ -148,8 +148,8 @@ export class ManifestDirectory {
 }
 
 /**
- * A file that can't be examined stays in the list. Reading it then reports the error, and its pod
- * keeps running.
+ * Whether a path may be a regular file. A file that can't be examined stays in the list. Reading it
+ * then reports the error, and its pod keeps running.
  */
 function mayBeFile(path: string): Promise<boolean> {
   return stat(path).then(

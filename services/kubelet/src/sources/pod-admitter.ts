@@ -45,7 +45,10 @@ export class PodAdmitter {
     this.deps = deps;
   }
 
-  /** @param node the node's object, if it was just read for this pod */
+  /**
+   * Admits or rejects a pod.
+   * @param node the node's object, if it was just read for this pod
+   */
   admit(pod: Pod, node?: Node): void {
     const { podCache, workers, network } = this.deps;
     const uid = pod.metadata.uid;
@@ -88,8 +91,8 @@ export class PodAdmitter {
   }
 
   /**
-   * The scheduler may have observed a new node label before this kubelet has. The pod must not fail
-   * because of that.
+   * Reads the Node again, and repeats a pod's admission. The scheduler may have observed a new node
+   * label before this kubelet has. The pod must not fail because of that.
    */
   private async admitWithFreshNode(pod: Pod): Promise<void> {
     const { clock, workers } = this.deps;

@@ -16,7 +16,7 @@ import { rejectPod } from "./reject.ts";
 
 export interface PodCallbacksDeps {
   log: Logger;
-  /** Both are undefined if there is no API server. */
+  /** The API client. Undefined if there is no API server. */
   client: ApiClient | undefined;
   mirrors: MirrorClient | undefined;
   podManager: PodManager;

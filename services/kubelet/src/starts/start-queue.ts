@@ -13,8 +13,8 @@ const ORDER = ["remove", "finish", "begin", "prepare"] as const;
 export type Urgency = (typeof ORDER)[number] | "critical";
 
 /**
- * A step that takes longer releases its slot, but keeps running. It may be hung, or waiting for a
- * remote volume.
+ * How long each step may hold a slot. A step that takes longer releases its slot, but keeps
+ * running. It may be hung, or waiting for a remote volume.
  */
 const MAX_HOLD_MS = { remove: 30_000, finish: 30_000, begin: 30_000, prepare: 1_000 };
 /**
@@ -39,7 +39,10 @@ export interface StartSettings {
   /** The directory with the slots shared by all kubelets on the host. "" means local slots. */
   dir: string;
   count: number;
-  /** How long the kubelet waits until one has started (upstream's --runtime-request-timeout). */
+  /**
+   * How long the kubelet waits until a container has started (upstream's
+   * --runtime-request-timeout).
+   */
   limitMs: number;
 }
 

@@ -31,7 +31,10 @@ export const KUBELET_CONDITIONS = [
  */
 export const DISRUPTION_TARGET = "DisruptionTarget";
 
-/** The API returns a null lastProbeTime for conditions, although their type doesn't allow it. */
+/**
+ * The lastProbeTime of conditions. The API returns null for it, although its type doesn't allow
+ * that.
+ */
 const NEVER = null as unknown as string;
 
 export interface ConditionResult {

@@ -34,7 +34,7 @@ export interface ContainerStatusInput {
   terminal?: boolean;
 }
 
-/** 128 plus the number of SIGKILL. */
+/** The exit code of a killed container: 128 plus the number of SIGKILL. */
 const KILLED = 137;
 
 type State = NonNullable<ContainerStatus["state"]>;
@@ -199,8 +199,8 @@ function explainWaiting(status: ContainerStatus, name: string, input: ContainerS
 }
 
 /**
- * The reason and message that upstream uses. The real exit codes of the removed containers aren't
- * kept.
+ * The state of a container that was removed for a restart, with the reason and message that
+ * upstream uses. The real exit codes of the removed containers aren't kept.
  */
 const REMOVED = {
   reason: "RestartingAllContainers",

@@ -40,8 +40,8 @@ export interface ResizeStatus {
   appliedTo?(id?: string): PodStatus["resources"];
   pending?: { reason: string; message: string };
   /**
-   * `generation` is the pod's generation that has requested the change. The pod may have a newer
-   * one by now.
+   * The resize in progress. `generation` is the pod's generation that has requested the change. The
+   * pod may have a newer one by now.
    */
   progress?: { error?: string; generation: Int64 | undefined };
 }
@@ -251,7 +251,10 @@ function rejectedStatus(pod: Pod, { previous, failure, nowMs }: StatusInput): Po
   };
 }
 
-/** Pods from older API servers have no generation. */
+/**
+ * Returns the observedGeneration field for a pod's status. Pods from older API servers have no
+ * generation.
+ */
 const observedGeneration = ({ metadata: { generation } }: Pod) =>
   generation ? { observedGeneration: generation } : {};
 

@@ -35,7 +35,7 @@ interface Entry {
   seen?: Pod | undefined;
   /** When a change by another client was last corrected (monotonic). */
   correctedMs: number;
-  /** Runs while a correction has to wait. */
+  /** The timer that runs while a correction has to wait. */
   correction?: Timer | undefined;
 }
 
@@ -49,7 +49,7 @@ export class StatusManager {
   private readonly entries = new Map<string, Entry>();
   private readonly shutdown: AbortSignal;
   private readonly delayMs: number;
-  /** Exists while failed writes wait. */
+  /** The next retry of failed writes, if any are waiting. */
   private nextSync: { done: Promise<void>; early: AbortController } | undefined;
 
   /** @param delayMs how long a write waits for further changes */

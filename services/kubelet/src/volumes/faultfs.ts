@@ -28,17 +28,17 @@ import { podDirectory } from "./plan.ts";
 /** Lists the mount paths whose volumes are prepared for disk faults, separated by commas. */
 const ANNOTATION = "flotilla.dev/disk-faults";
 /**
- * A fault requests the same with a file `faultfs.FAULT_ID` in the kubelet's root directory, which
- * the node agent writes (cluster/node-agent/src/faults/volume-fault.ts). Its first line is the Unix
- * time in milliseconds at which it expires, and each other one is
- * `NAMESPACE/POD/CONTAINER:MOUNT_PATH`.
+ * The name prefix of the files with which faults request faultfs mounts. The node agent writes
+ * `faultfs.FAULT_ID` to the kubelet's root directory
+ * (cluster/node-agent/src/faults/volume-fault.ts). Its first line is the Unix time in milliseconds
+ * at which it expires, and each other one is `NAMESPACE/POD/CONTAINER:MOUNT_PATH`.
  */
 const REQUEST_PREFIX = "faultfs.";
-/** One thread waits for requests, and the others run fsync. */
+/** The size of faultfs's thread pool. One thread waits for requests, and the others run fsync. */
 const THREADS = "8";
 /**
- * Each prepared volume has a process outside of its pod's limits, and any pod may have the
- * annotation.
+ * The maximum number of faultfs mounts. Each prepared volume has a process outside of its pod's
+ * limits, and any pod may have the annotation.
  */
 const MAX_MOUNTS = { pod: 8, node: 32 };
 const MOUNT_POINT = /\/faultfs\/[^/]+\/\d+\/mount$/;
@@ -121,7 +121,10 @@ export class FaultFs {
     }
   }
 
-  /** @throws Error if there are this many faultfs mounts below the directory already */
+  /**
+   * Enforces a limit on the number of faultfs mounts.
+   * @throws Error if there are this many faultfs mounts below the directory already
+   */
   private requireFewer(limit: number, owner: string, directory: string): void {
     const { size } = new Set([
       ...mountsIn(directory).filter((path) => MOUNT_POINT.test(path)),
@@ -193,8 +196,8 @@ export class FaultFs {
 }
 
 /**
- * A mount is left behind if its process is killed, and the directory of a subPath may have been
- * replaced.
+ * Whether a faultfs mount still serves the source directory. A mount is left behind if its process
+ * is killed, and the directory of a subPath may have been replaced.
  */
 async function isServing(target: string, source: string): Promise<boolean> {
   if (!(await statfs(target).catch(ignoreErrorCodes("ENOTCONN", "ECONNABORTED")))) return false;

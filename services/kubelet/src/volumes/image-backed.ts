@@ -19,8 +19,8 @@ import type { Exec } from "../exec.ts";
 const CAP_SYS_RESOURCE = 24n;
 
 /**
- * Pods that share a volume may start at the same time, but its image must never get two loop
- * devices.
+ * Serializes operations on volume images. Pods that share a volume may start at the same time, but
+ * its image must never get two loop devices.
  */
 const imageMutex = new Mutex();
 
@@ -53,7 +53,8 @@ export function mountImageBacked(
 }
 
 /**
- * A new volume is empty and writable by everyone, as a directory of the local-path provisioner is.
+ * Creates a file system in an image file. A new volume is empty and writable by everyone, as a
+ * directory of the local-path provisioner is.
  */
 async function format(exec: Exec, file: string): Promise<void> {
   await mkfs(exec, file);

@@ -12,8 +12,9 @@ import { isMountPoint } from "./mount-table.ts";
 export type MountTmpfs = (path: string, sizeBytes: number) => Promise<boolean>;
 
 /**
- * The `noswap` option keeps a tmpfs out of swap. Linux has it since 6.4, and rejects it in a user
- * namespace. The first mount detects support, so that later ones don't run mount(8) twice.
+ * Returns a function that mounts a tmpfs. The `noswap` option keeps a tmpfs out of swap. Linux has
+ * it since 6.4, and rejects it in a user namespace. The first mount detects support, so that later
+ * ones don't run mount(8) twice.
  */
 export function tmpfsMounter(exec: Exec): MountTmpfs {
   let hasNoSwap: boolean | undefined;

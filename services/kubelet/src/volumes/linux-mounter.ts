@@ -301,8 +301,8 @@ export class LinuxMounter implements VolumeMounter {
   }
 
   /**
-   * This is called every two seconds, so it reads synchronously, which wakes up no thread of Node's
-   * pool.
+   * Lists the UIDs of the pods that have a directory. This is called every two seconds, so it reads
+   * synchronously, which wakes up no thread of Node's pool.
    */
   pods(): string[] {
     const dir = join(this.root, "pods");

@@ -18,8 +18,8 @@ export interface LocalVolume {
 const DEFAULT_FS_TYPE = "ext4";
 
 /**
- * Pods that share a disk may start at the same time, but only one of them may format or resize it
- * at a time.
+ * Serializes operations on local disks. Pods that share a disk may start at the same time, but only
+ * one of them may format or resize it at a time.
  */
 const diskMutex = new Mutex();
 

@@ -45,7 +45,8 @@ async function createMountPoint(path: string, isDirectory: boolean): Promise<voi
 }
 
 /**
- * The child process inherits the open file as fd 3, and mount(8) must not canonicalize that path.
+ * Bind-mounts an open file with mount(8). The child process inherits the open file as fd 3, and
+ * mount(8) must not canonicalize that path.
  */
 export const systemBindMount: BindMount = (from, to) =>
   new Promise((resolve, reject) => {

@@ -125,5 +125,5 @@ async function openDirectory(base: string, path: string): Promise<FileHandle> {
   return dir;
 }
 
-/** A path that begins at an open directory, wherever that directory is by now. */
+/** Returns a path that begins at an open directory, wherever that directory is by now. */
 const pathAt = (dir: FileHandle, name: string): string => `/proc/self/fd/${dir.fd}/${name}`;

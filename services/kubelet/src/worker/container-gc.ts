@@ -6,8 +6,8 @@ import type { Pod } from "../pods/pod.ts";
 import type { WorkerDeps } from "./deps.ts";
 
 /**
- * The newest container and the one before are kept, for lastState and for
- * `kubectl logs --previous`.
+ * How many instances of each container are kept: the newest and the one before, for lastState and
+ * for `kubectl logs --previous`.
  */
 const KEPT_PER_CONTAINER = 2;
 

@@ -8,8 +8,8 @@ import type { EmitEvent } from "../images/manager.ts";
 import { describePod, type Pod } from "../pods/pod.ts";
 
 /**
- * A container with another image or other resources gets a new key. So it doesn't wait, since the
- * change may be what it needs to run.
+ * Returns the key of a container's restart backoff. A container with another image or other
+ * resources gets a new key. So it doesn't wait, since the change may be what it needs to run.
  */
 export function backoffKey(pod: Pod, container: Container): string {
   const { requests = {}, limits = {} } = container.resources ?? {};

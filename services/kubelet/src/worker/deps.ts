@@ -40,6 +40,7 @@ export interface NodeInfo {
   networkProblem(): string | undefined;
   clusterDomain: string;
   /**
+   * Returns a pod's DNS configuration.
    * @param omitted called with a message if the settings have more entries than resolv.conf may
    *   have
    */
@@ -117,8 +118,8 @@ export interface WorkerDeps {
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
   syncPeriodMs: number;
   isClusterStarting?: (() => boolean) | undefined;
-  /** Undefined if tracing is off. */
+  /** The tracer, or undefined if tracing is off. */
   tracer?: Tracer | undefined;
-  /** Undefined if metrics are disabled. */
+  /** The metrics recorder, or undefined if metrics are disabled. */
   metrics: KubeletMetricsRecorder | undefined;
 }

@@ -9,8 +9,8 @@ import type { WorkerDeps } from "./deps.ts";
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
 /**
- * A hook's output becomes part of the pod's status, which the API server would reject if it were
- * huge.
+ * The maximum size of a hook's output. It becomes part of the pod's status, which the API server
+ * would reject if it were huge.
  */
 const MAX_OUTPUT_BYTES = 10 * 1024;
 
@@ -82,8 +82,8 @@ async function execute(
 }
 
 /**
- * Old kubelets ignored the scheme of hooks, so manifests may specify HTTPS for an HTTP-only server.
- * The request falls back to HTTP then.
+ * Sends the request of an HTTP hook. Old kubelets ignored the scheme of hooks, so manifests may
+ * specify HTTPS for an HTTP-only server. The request falls back to HTTP then.
  */
 async function request(
   deps: Pick<WorkerDeps, "events" | "host">,

@@ -29,5 +29,5 @@ export interface KubeletMetricsRecorder {
 /** Why a pod worker ran, with upstream's names in metrics. */
 export type PodOperation = "create" | "update" | "sync" | "kill" | "terminated";
 
-/** Upstream's names in metrics. */
+/** The type of a container, with upstream's names in metrics. */
 export type ContainerType = "init_container" | "container" | "ephemeral_container";

@@ -15,7 +15,10 @@ import { syncPod } from "./sync.ts";
 const BACKOFF_MS = 10_000;
 const TRANSIENT_BACKOFF_MS = 1_000;
 const BACKOFF_JITTER = 0.5;
-/** Upstream's volume manager retries mounts itself (goroutinemap/exponentialbackoff). */
+/**
+ * The backoff after a failed mount. Upstream's volume manager retries mounts itself
+ * (goroutinemap/exponentialbackoff).
+ */
 const MOUNT_BACKOFF = { initialMs: 500, maxMs: 122_000 };
 const CLUSTER_START_RETRY_MS = 500;
 /** Debounces the status updates of a terminating pod. */
@@ -91,7 +94,7 @@ export class PodWorker {
     return this.state.resources.pod(this.pod);
   }
 
-  /** Set while a resize is pending. */
+  /** The pending resize, if there is one. */
   get waiting(): PendingResize | undefined {
     return this.phase.kind === "syncing" ? this.state.resources.waiting(this.pod) : undefined;
   }

@@ -65,8 +65,8 @@ export class PodWorkers {
   }
 
   /**
-   * The scheduler reassigns a pod's resources as soon as its final status is written, although its
-   * volumes may still be mounted.
+   * Whether a pod has its final status. The scheduler reassigns a pod's resources as soon as its
+   * final status is written, although its volumes may still be mounted.
    */
   private hasTerminalStatus({ phase, pod }: PodWorker): boolean {
     return phase.kind === "terminating" && isTerminalPhase(this.deps.status.current(pod).phase);

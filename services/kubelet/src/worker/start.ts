@@ -114,7 +114,8 @@ export async function startContainer(
 }
 
 /**
- * Upstream's kubelet doesn't start without cgroups. Ours does, so that clusters run without root.
+ * Warns if a container's limits can't be enforced. Upstream's kubelet doesn't start without
+ * cgroups. Ours does, so that clusters run without root.
  */
 function warnOfUnenforcedLimits(
   pod: Pod,

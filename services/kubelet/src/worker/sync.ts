@@ -407,7 +407,7 @@ const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>([
   "RegistryUnavailable",
   "SignatureValidationFailed",
 ]);
-/** How long the status reports such a reason before it changes to ImagePullBackOff. */
+/** How long the status reports a pull error before it changes to ImagePullBackOff. */
 const PULL_ERROR_REPORT_MS = 3_000;
 
 /**

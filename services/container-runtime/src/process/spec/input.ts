@@ -56,7 +56,7 @@ export const DEVICES = {
 
 /** What the node's kernel and the runtime's own privileges allow. */
 export interface NodeFacts {
-  /** As in `process.arch`. */
+  /** The CPU architecture, as in `process.arch`. */
   arch: string;
   cgroupV2: boolean;
   /** Whether the runtime itself runs in a user namespace (rootless). */
@@ -65,7 +65,7 @@ export interface NodeFacts {
   hasOtherUsers: boolean;
   /** The kernel settings that the node can't change, because they are its host's. */
   readOnlyProcPaths: readonly string[];
-  /** The same for /sys. */
+  /** Whether the node's /sys is read-only, because it is its host's. */
   isSysReadOnly: boolean;
   /** The runtime's bounding set. No container gets more. */
   capabilities: readonly string[];
@@ -96,7 +96,7 @@ export interface SpecInput extends ProcessInput {
   joins: readonly SharedNamespace[];
   /** The ID mapping, if the pod has a user namespace. */
   ids: IdRange | undefined;
-  /** Outer ones come before inner ones. */
+  /** The container's volumes. Outer ones come before inner ones. */
   volumes: readonly Volume[];
   /** The contents of the file that a Localhost seccomp profile names. */
   seccompFile: string;

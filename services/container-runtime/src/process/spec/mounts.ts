@@ -99,8 +99,8 @@ function devMounts(input: SpecInput): SpecMount[] {
 }
 
 /**
- * A container finds its own cgroups in /sys/fs/cgroup, where runtimes such as the JVM read their
- * limits.
+ * Returns the mounts for /sys. A container finds its own cgroups in /sys/fs/cgroup, where runtimes
+ * such as the JVM read their limits.
  */
 function sysMounts({ security, node, joins, isNodeRootfs }: SpecInput): SpecMount[] {
   const options = [...RESTRICTED, security?.privileged ? "rw" : "ro"];

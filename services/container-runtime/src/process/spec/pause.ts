@@ -75,8 +75,8 @@ export function pauseSpec({ node, config, ids, binary }: PauseInput): Spec {
 }
 
 /**
- * As in containerd 2, all users may listen on ports below 1024, and may ping. A user namespace
- * doesn't have all those groups.
+ * Returns a pod's default sysctls. As in containerd 2, all users may listen on ports below 1024,
+ * and may ping. A user namespace doesn't have all those groups.
  */
 const defaultSysctls = (inUserNamespace: boolean): Record<string, string> => ({
   "net.ipv4.ip_unprivileged_port_start": "0",

@@ -81,8 +81,8 @@ function namespacesOf({ security, node, joins, bundle }: SpecInput): Spec["linux
 }
 
 /**
- * crun clears the flags of the root file system's mount. This hook runs after that, before the
- * container enters it.
+ * Returns the hook that sets nodev on the root file system. crun clears the flags of the root file
+ * system's mount. This hook runs after that, before the container enters it.
  */
 function nodevHook({ node, bundle, security }: SpecInput) {
   const options = `remount,bind,nodev${security?.readonlyRootfs ? ",ro" : ""}`;

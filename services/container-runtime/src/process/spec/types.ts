@@ -3,7 +3,10 @@
 
 export interface Spec {
   ociVersion: string;
-  /** Relative paths, here and in the sources of bind mounts, start at the bundle. */
+  /**
+   * The container's root file system. Relative paths, here and in the sources of bind mounts, start
+   * at the bundle.
+   */
   root: { path: string; readonly: boolean };
   hostname?: string;
   process: SpecProcess;
@@ -11,8 +14,8 @@ export interface Spec {
   hooks?: { createContainer: { path: string; args: string[]; env: string[] }[] };
   linux: {
     /**
-     * A namespace without a path is created for the container. Of kinds that aren't listed, it
-     * inherits the node's.
+     * The container's namespaces. A namespace without a path is created for the container. Of kinds
+     * that aren't listed, it inherits the node's.
      */
     namespaces: { type: NamespaceType; path?: string }[];
     uidMappings?: IdMapping[];
@@ -37,10 +40,10 @@ export interface SpecProcess {
   terminal: boolean;
   user: { uid: number; gid: number; additionalGids: number[] };
   args: string[];
-  /** "KEY=value" */
+  /** The environment variables, as "KEY=value". */
   env: string[];
   cwd: string;
-  /** Names such as "CAP_CHOWN". */
+  /** The capability sets, with names such as "CAP_CHOWN". */
   capabilities: Record<"bounding" | "effective" | "permitted", string[]>;
   noNewPrivileges: boolean;
 }
@@ -65,8 +68,8 @@ export interface SeccompRule {
   action: string;
   errnoRet?: number;
   /**
-   * With SCMP_CMP_MASKED_EQ, `value` is the mask and `valueTwo` what the masked argument is
-   * compared with.
+   * The conditions on the system call's arguments. With SCMP_CMP_MASKED_EQ, `value` is the mask and
+   * `valueTwo` what the masked argument is compared with.
    */
   args?: { index: number; value: number; valueTwo?: number; op: string }[];
 }

@@ -100,7 +100,10 @@ function optionsOf(
   return { sinceMs, untilMs, tailLines: tail };
 }
 
-/** Few kubelets ever need regular expressions, so the library for them is only loaded here. */
+/**
+ * Compiles the pattern of a log query. Few kubelets ever need regular expressions, so the library
+ * for them is only loaded here.
+ */
 async function patternOf(
   params: URLSearchParams,
   errors: FieldErrors,

@@ -199,7 +199,10 @@ const NETWORK: [name: string, help: string, value: (counters: InterfaceCounters)
   ],
 ];
 
-/** cAdvisor reports a pod's network for its pause container, which has no container name. */
+/**
+ * The image label of a pod's network metrics. cAdvisor reports a pod's network for its pause
+ * container, which has no container name.
+ */
 const SANDBOX_IMAGE = "pause";
 
 /**

@@ -40,7 +40,10 @@ export function measuredMounter(
   clock: Clock,
   registry: Registry,
 ): VolumeMounter {
-  /** By pod UID, and then by an ID that the pods which share a PersistentVolume have in common. */
+  /**
+   * The volume states, by pod UID, and then by an ID that the pods which share a PersistentVolume
+   * have in common.
+   */
   const pods = new Map<string, Map<string, VolumeState>>();
 
   const duration = new Histogram({

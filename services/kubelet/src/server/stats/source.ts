@@ -29,7 +29,7 @@ export interface PodUsage {
   uid: string;
   containers: ContainerUsage[];
   sandboxId: string;
-  /** Empty if the pod uses the host network. */
+  /** The counters of the pod's network interfaces. Empty if the pod uses the host network. */
   interfaces: InterfaceCounters[];
 }
 
@@ -40,12 +40,12 @@ interface Totals {
 }
 
 /**
- * The totals are those of the node's cgroup, or without one those of its pods. The host's would
- * include other nodes.
+ * The resource usage of a node and its pods. The totals are those of the node's cgroup, or without
+ * one those of its pods. The host's would include other nodes.
  */
 export interface NodeUsage extends Totals {
   atMs: number;
-  /** The CPU time includes terminated pods. */
+  /** The total usage of all pods. The CPU time includes terminated pods. */
   allPods: Totals;
   cgroup: CgroupUsage | undefined;
   pressures: PressureStalls;
@@ -126,7 +126,10 @@ export class UsageSource {
     };
   }
 
-  /** Omits containers that the runtime couldn't measure. A zero would be followed by a false burst. */
+  /**
+   * Lists the statistics of containers. Omits containers that the runtime couldn't measure. A zero
+   * would be followed by a false burst.
+   */
   private async listStats(): Promise<cri.ContainerStats[]> {
     const stats = await this.deps.runtime.listContainerStats();
     return stats.filter(({ cpu, memory }) => cpu ?? memory);
@@ -170,7 +173,10 @@ export class UsageSource {
     return rates;
   }
 
-  /** A container can be missing from a sample, so it is remembered until it has been removed. */
+  /**
+   * Adds the containers' new CPU time to the total. A container can be missing from a sample, so it
+   * is remembered until it has been removed.
+   */
   private addToTotal(stats: readonly cri.ContainerStats[]): void {
     for (const each of stats) {
       const before = this.counted.get(idOf(each));

@@ -7,7 +7,10 @@ import type { WorkerDeps } from "../deps.ts";
 /** The sandbox whose cgroup is changed. */
 interface Target {
   runtime: WorkerDeps["runtime"];
-  /** Undefined if the pod has no sandbox. The next one is created with the allocated resources. */
+  /**
+   * The sandbox's ID. Undefined if the pod has no sandbox. The next one is created with the
+   * allocated resources.
+   */
   sandboxId: string | undefined;
   /** Whether the resize requires this cgroup, because the pod-level resources have changed. */
   isNeeded: boolean;
@@ -57,8 +60,8 @@ export class PodCgroup {
 }
 
 /**
- * A resource that has had no limit gets none yet, because a container's old limit may be above the
- * pod's first one.
+ * Returns the larger of the actual and the requested value of each resource. A resource that has
+ * had no limit gets none yet, because a container's old limit may be above the pod's first one.
  */
 function largerOf(actual: PodCgroupResources, requested: PodCgroupResources): PodCgroupResources {
   const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(
