@@ -27,21 +27,22 @@ export function planHealthChecks(
       shouldProxy(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec),
   );
   const slicesOf = checked.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
-  return new Map(
-    checked.flatMap(({ metadata: { namespace, name }, spec }): [number, HealthCheck][] => {
-      const port = spec.healthCheckNodePort;
-      if (namespace === undefined || name === undefined || !port) return [];
-      const serviceSlices = slicesOf.get(`${namespace}/${name}`) ?? [];
-      const endpoints = (spec.ports ?? []).flatMap((p) =>
-        findEndpoints(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName),
-      );
-      const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
-      // A dual-stack pod must not get twice the weight.
-      const ipv6 = ips.filter((ip) => getIpFamily(ip) === "IPv6").length;
-      const localEndpoints = Math.max(ipv6, ips.length - ipv6);
-      return [[port, { port, namespace, name, localEndpoints }]];
-    }),
-  );
+  const checks = new Map<number, HealthCheck>();
+  for (const { metadata, spec } of checked) {
+    const { namespace, name } = metadata;
+    const port = spec.healthCheckNodePort;
+    if (namespace === undefined || name === undefined || !port) continue;
+    const serviceSlices = slicesOf.get(`${namespace}/${name}`) ?? [];
+    const endpoints = (spec.ports ?? []).flatMap((p) =>
+      findEndpoints(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName),
+    );
+    const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
+    // A dual-stack pod must not get twice the weight.
+    const ipv6 = ips.filter((ip) => getIpFamily(ip) === "IPv6").length;
+    const localEndpoints = Math.max(ipv6, ips.length - ipv6);
+    checks.set(port, { port, namespace, name, localEndpoints });
+  }
+  return checks;
 }
 
 /**

@@ -38,14 +38,14 @@ function enableBridgeNetfilter(): boolean {
 export function podBridges(node: Node | undefined): Bridge[] {
   if (enableBridgeNetfilter()) return [];
   const ranges = node?.spec?.podCIDRs ?? (node?.spec?.podCIDR ? [node.spec.podCIDR] : []);
-  return Object.values(os.networkInterfaces()).flatMap((addresses) => {
-    const inPodCidr = (addresses ?? []).filter(({ address }) =>
-      ranges.some((range) => inCIDR(address, range)),
-    );
-    return inPodCidr.flatMap(({ cidr, mac }) =>
-      cidr ? [{ range: formatCidr(mustParseCidr(cidr)), mac }] : [],
-    );
-  });
+  const bridges: Bridge[] = [];
+  for (const addresses of Object.values(os.networkInterfaces())) {
+    for (const { address, cidr, mac } of addresses ?? []) {
+      const inPodCidr = ranges.some((range) => inCIDR(address, range));
+      if (inPodCidr && cidr) bridges.push({ range: formatCidr(mustParseCidr(cidr)), mac });
+    }
+  }
+  return bridges;
 }
 
 /**

@@ -200,9 +200,11 @@ function clusterIPs(service: Service): string[] {
  */
 function balancerIPs({ spec, status }: Service): string[] {
   if (spec?.type !== "LoadBalancer") return [];
-  return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>
-    ip && ipMode !== "Proxy" ? [ip] : [],
-  );
+  const ips: string[] = [];
+  for (const { ip, ipMode } of status?.loadBalancer?.ingress ?? []) {
+    if (ip && ipMode !== "Proxy") ips.push(ip);
+  }
+  return ips;
 }
 
 export function groupByService(slices: readonly EndpointSlice[]): Map<string, EndpointSlice[]> {

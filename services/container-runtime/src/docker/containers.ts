@@ -227,9 +227,9 @@ export class Containers {
   private async mountedImages(): Promise<Set<string>> {
     const all = await this.context.lists.get("container");
     return new Set(
-      all.flatMap((c) =>
-        hasCriData(c.Labels) ? (getCriData<ContainerData>(c.Labels).volumeImages ?? []) : [],
-      ),
+      all
+        .filter((c) => hasCriData(c.Labels))
+        .flatMap((c) => getCriData<ContainerData>(c.Labels).volumeImages ?? []),
     );
   }
 

@@ -65,10 +65,10 @@ export function readHosts(
 }
 
 const entriesOf = (text: string): string[][] =>
-  text.split("\n").flatMap((line) => {
-    const words = line.replace(/#.*/, "").trim().split(/\s+/);
-    return words.length > 1 ? [words] : [];
-  });
+  text
+    .split("\n")
+    .map((line) => line.replace(/#.*/, "").trim().split(/\s+/))
+    .filter((words) => words.length > 1);
 
 /** Answers a query, or returns undefined to fall through to the next plugin. */
 export function answerHosts(hosts: Hosts, question: Question): Answer | undefined {

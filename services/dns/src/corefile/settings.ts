@@ -110,11 +110,13 @@ function readServer(
     plugins: known.filter((name) => named(name).length > 0),
     log: named("log").length > 0,
     shuffle: named("loadbalance").length > 0,
-    rewrites: named("rewrite").flatMap((directive) => {
-      const rule = readRewrite(directive);
-      if (!rule) reportUnsupported(`rewrite ${directive.args[0] ?? ""}`);
-      return rule ?? [];
-    }),
+    rewrites: named("rewrite")
+      .map((directive) => {
+        const rule = readRewrite(directive);
+        if (!rule) reportUnsupported(`rewrite ${directive.args[0] ?? ""}`);
+        return rule;
+      })
+      .filter((rule) => rule !== undefined),
     templates: named("template").map((directive) => readTemplate(directive, zones)),
     hosts: hosts && readHosts(hosts, zones, context.readFile),
     kubernetes: settings,

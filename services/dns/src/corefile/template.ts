@@ -98,7 +98,8 @@ export function answerTemplate(template: Template, question: Question): Answer |
       );
     });
 
-  const toRecords = (texts: string[]) => texts.flatMap((text) => parseRecord(fill(text)) ?? []);
+  const toRecords = (texts: string[]) =>
+    texts.map((text) => parseRecord(fill(text))).filter((record) => record !== undefined);
   const answers = toRecords(template.answers);
   const last = answers.at(-1);
   const wantsAddress = question.type === "A" || question.type === "AAAA";

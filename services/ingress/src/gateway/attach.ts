@@ -76,7 +76,9 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
   const attached = allowed
     .map((listener) => ({
       listener,
-      hosts: names.flatMap((name) => intersectHosts(name, listener.hostname ?? "") ?? []),
+      hosts: names
+        .map((name) => intersectHosts(name, listener.hostname ?? ""))
+        .filter((host) => host !== undefined),
     }))
     .filter(({ hosts }) => hosts.length > 0);
   if (attached.length > 0) return attached;

@@ -261,14 +261,15 @@ function attachRoute(
   };
 
   const rules = compileRules(route, kind, resolve, reportProblem);
-  return (route.spec.parentRefs ?? []).flatMap((parent) => {
+  const statuses: DesiredParentStatus[] = [];
+  for (const parent of route.spec.parentRefs ?? []) {
     const { kind: parentKind = "Gateway", group = GATEWAY_GROUP } = parent;
-    if (parentKind !== "Gateway" || group !== GATEWAY_GROUP) return [];
+    if (parentKind !== "Gateway" || group !== GATEWAY_GROUP) continue;
 
     const isParent = ({ metadata }: Gateway) =>
       metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
     const entry = [...states].find(([gateway]) => isParent(gateway));
-    if (!entry) return [];
+    if (!entry) continue;
 
     const [gateway, listeners] = entry;
     const found = attach({
@@ -296,8 +297,9 @@ function attachRoute(
       condition("Accepted", "Accepted", Array.isArray(found) ? undefined : found),
       condition("ResolvedRefs", "ResolvedRefs", problem),
     ];
-    return [{ parentRef: parent, controllerName: BUILTIN_GATEWAY_CONTROLLER, conditions }];
-  });
+    statuses.push({ parentRef: parent, controllerName: BUILTIN_GATEWAY_CONTROLLER, conditions });
+  }
+  return statuses;
 }
 
 function entryOf(podPort: number, publicPort: number, states: readonly ListenerState[]): Entry {

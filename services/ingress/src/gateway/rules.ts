@@ -39,23 +39,22 @@ export function compileRules(
   return (route.spec.rules ?? [{}]).flatMap((rule: RouteRule<HttpMatch | GrpcMatch>) => {
     const compiled = compileRule(owner, rule, resolve, reportProblem);
     const matches = rule.matches?.length ? rule.matches : [{}];
-    return matches.flatMap((match) => {
+    const routes: Route[] = [];
+    for (const match of matches) {
       try {
-        return [
-          {
-            match:
-              kind === "GRPCRoute" ? grpcMatch(match as GrpcMatch) : httpMatch(match as HttpMatch),
-            rule: compiled,
-          },
-        ];
+        routes.push({
+          match:
+            kind === "GRPCRoute" ? grpcMatch(match as GrpcMatch) : httpMatch(match as HttpMatch),
+          rule: compiled,
+        });
       } catch (error) {
         reportProblem({
           reason: "UnsupportedValue",
           message: `invalid regular expression: ${(error as Error).message}`,
         });
-        return [];
       }
-    });
+    }
+    return routes;
   });
 }
 
@@ -120,20 +119,20 @@ function compileRule(
     requestHeaders: headerChange(filters, "requestHeaderModifier"),
     responseHeaders: headerChange(filters, "responseHeaderModifier"),
     rewrite: rewrite && { host: rewrite.hostname, path: pathChange(rewrite.path) },
-    mirrors: filters.flatMap(({ requestMirror }) => {
-      const target = requestMirror && resolve(requestMirror.backendRef);
-      if (!target) return [];
+    mirrors: filters
+      .map(({ requestMirror }) => {
+        const target = requestMirror && resolve(requestMirror.backendRef);
+        if (!target) return undefined;
 
-      const { percent = 100, fraction } = requestMirror;
-      return [
-        {
+        const { percent = 100, fraction } = requestMirror;
+        return {
           target,
           probability: fraction
             ? fraction.numerator / (fraction.denominator ?? 100)
             : percent / 100,
-        },
-      ];
-    }),
+        };
+      })
+      .filter((mirror) => mirror !== undefined),
     backends,
     noTargetCode: 500,
     limits: {

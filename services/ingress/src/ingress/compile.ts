@@ -134,7 +134,9 @@ function compileCertificates(
     for (const { hosts, secretName } of ingress.spec?.tls ?? []) {
       const names = hosts?.length
         ? hosts
-        : (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
+        : (ingress.spec?.rules ?? [])
+            .map(({ host }) => host)
+            .filter((host) => typeof host === "string");
       // A copy has a different identity from `input.fallback`, which marks this host as using TLS
       // even if its certificate is missing.
       let certificate: Certificate = { ...input.fallback };

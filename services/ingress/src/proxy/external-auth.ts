@@ -53,10 +53,11 @@ export function createExternalAuth(): (
 
     const { statusCode = 500, headers } = found;
     if (statusCode >= 200 && statusCode < 300) {
-      const given = auth.responseHeaders.flatMap((name) => {
+      const given: [string, string][] = [];
+      for (const name of auth.responseHeaders) {
         const value = headers[name.toLowerCase()];
-        return value === undefined ? [] : [[name, String(value)] as const];
-      });
+        if (value !== undefined) given.push([name, String(value)]);
+      }
       // A client must not be able to send these headers itself, so those that the server left out
       // are removed.
       call.authHeaders = { remove: auth.responseHeaders, set: given };

@@ -51,9 +51,9 @@ export class KernelForwarder {
   }
 
   listening(): string[] {
-    return [...(this.applied?.rules ?? [])].flatMap(([key, rule]) =>
-      allBackends(rule).length > 0 ? [key] : [],
-    );
+    return [...(this.applied?.rules ?? [])]
+      .filter(([, rule]) => allBackends(rule).length > 0)
+      .map(([key]) => key);
   }
 
   progress(): Progress {

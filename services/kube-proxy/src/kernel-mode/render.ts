@@ -65,9 +65,10 @@ export function render(
     const restricted = familyRules.filter(({ sources }) => sources);
     const timeouts = [
       ...new Set(
-        familyRules.flatMap(({ affinityMs }) =>
-          affinityMs === undefined ? [] : [secondsOf(affinityMs)],
-        ),
+        familyRules
+          .map(({ affinityMs }) => affinityMs)
+          .filter((affinityMs) => affinityMs !== undefined)
+          .map(secondsOf),
       ),
     ].sort();
     for (const [name, set] of setsOf(familyRules, numbers, layer, timeouts)) {
@@ -258,9 +259,9 @@ function chainsOf(
     ]),
     ...[
       ...new Map(
-        restricted.flatMap((rule) =>
-          rule.sources ? [[sourceChain(rule), rule.sources] as const] : [],
-        ),
+        restricted
+          .map((rule) => (rule.sources ? ([sourceChain(rule), rule.sources] as const) : undefined))
+          .filter((entry) => entry !== undefined),
       ),
     ].map(([name, sources]) => {
       const ranges = of(sources);

@@ -181,7 +181,10 @@ export class Enforcer {
     const startMs = deps.clock.monotonic();
     const inputs = {
       policies: deps.policies.lister.list().map(parsePolicy),
-      pods: objects.pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? []),
+      pods: objects.pods.lister
+        .list()
+        .map((pod) => toPodInfo(pod))
+        .filter((pod) => pod !== undefined),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
 
@@ -190,9 +193,9 @@ export class Enforcer {
     const nodes = objects.nodes.lister
       .list()
       .filter((n) => !isHollow(n))
-      .flatMap((n) =>
-        (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])),
-      );
+      .flatMap((n) => n.status?.addresses ?? [])
+      .filter((a) => a.type.endsWith("IP"))
+      .map((a) => a.address);
     // A process on this node that connects to a Service has the Service IP as its source.
     const local = new Set([...nodes, ...this.services.map((rule) => rule.address)]);
     this.gate.setEvaluator(

@@ -28,13 +28,17 @@ export function toPodInfo(pod: Pod): PodInfo | undefined {
     return undefined;
   }
   const ips =
-    status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);
+    status?.podIPs?.map(({ ip }) => ip).filter((ip) => typeof ip === "string") ??
+    (status?.podIP ? [status.podIP] : []);
   const sidecars = (spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always");
-  const ports = [...(spec?.containers ?? []), ...sidecars].flatMap((container) =>
-    (container.ports ?? []).flatMap(({ name, protocol, containerPort }) =>
-      name ? [{ name, protocol: (protocol ?? "TCP") as Protocol, port: containerPort }] : [],
-    ),
-  );
+  const ports = [];
+  for (const container of [...(spec?.containers ?? []), ...sidecars]) {
+    for (const { name, protocol, containerPort } of container.ports ?? []) {
+      if (name) {
+        ports.push({ name, protocol: (protocol ?? "TCP") as Protocol, port: containerPort });
+      }
+    }
+  }
   return {
     namespace: metadata.namespace!,
     labels: metadata.labels ?? {},
@@ -47,9 +51,10 @@ export function toPodInfo(pod: Pod): PodInfo | undefined {
 export function namespaceLabels(
   namespaces: readonly Namespace[],
 ): Map<string, Record<string, string>> {
-  return new Map(
-    namespaces.flatMap(({ metadata: { name, labels = {} } }) =>
-      name === undefined ? [] : [[name, labels] as const],
-    ),
-  );
+  const byName = new Map<string, Record<string, string>>();
+  for (const { metadata } of namespaces) {
+    const { name, labels = {} } = metadata;
+    if (name !== undefined) byName.set(name, labels);
+  }
+  return byName;
 }

@@ -82,7 +82,9 @@ export function parsePolicy({ metadata, spec }: NetworkPolicy): Policy {
 
 function parseRule(namespace: string, { peers, ports }: SpecRule): Rule {
   return {
-    peers: peers?.length ? peers.flatMap((peer) => parsePeer(namespace, peer)) : undefined,
+    peers: peers?.length
+      ? peers.map((peer) => parsePeer(namespace, peer)).filter((peer) => peer !== undefined)
+      : undefined,
     ports: ports?.length ? ports.map(parsePort) : undefined,
   };
 }
@@ -94,16 +96,18 @@ function parsePeer(
     podSelector?: LabelSelector;
     namespaceSelector?: LabelSelector;
   },
-): Peer[] {
+): Peer | undefined {
   if (peer.ipBlock) {
     const range = parseCidr(peer.ipBlock.cidr);
-    const except = (peer.ipBlock.except ?? []).flatMap((text) => parseCidr(text) ?? []);
-    return range ? [{ kind: "block", range, except }] : [];
+    const except = (peer.ipBlock.except ?? [])
+      .map((text) => parseCidr(text))
+      .filter((cidr) => cidr !== undefined);
+    return range ? { kind: "block", range, except } : undefined;
   }
   const namespaces = peer.namespaceSelector
     ? labelSelectorMatcher(peer.namespaceSelector)
     : namespace;
-  return [{ kind: "pods", namespaces, pods: labelSelectorMatcher(peer.podSelector ?? {}) }];
+  return { kind: "pods", namespaces, pods: labelSelectorMatcher(peer.podSelector ?? {}) };
 }
 
 function parsePort({

@@ -240,17 +240,19 @@ function ioV1(served: string, bytes: string): DeviceIo[] {
 
 /** Parses lines such as "8:0 rbytes=1 wbytes=2 rios=3 wios=4 dbytes=0 dios=0". */
 function ioV2(text: string): DeviceIo[] {
-  return [...text.matchAll(/^(\d+:\d+) (.*)$/gm)].flatMap(([, device, rest]) => {
-    if (device === undefined || rest === undefined) return [];
+  const devices: DeviceIo[] = [];
+  for (const [, device, rest] of text.matchAll(/^(\d+:\d+) (.*)$/gm)) {
+    if (device === undefined || rest === undefined) continue;
     const value = (name: string) => Number(new RegExp(`\\b${name}=(\\d+)`).exec(rest)?.[1] ?? 0);
-    return {
+    devices.push({
       device,
       reads: value("rios"),
       writes: value("wios"),
       readBytes: value("rbytes"),
       writtenBytes: value("wbytes"),
-    };
-  });
+    });
+  }
+  return devices;
 }
 
 const field = (text: string, name: string): number | undefined =>

@@ -13,9 +13,10 @@ export function hostsFile(
   domain: string | undefined,
   hostFile: string,
 ): string {
-  const aliases = (pod.spec?.hostAliases ?? []).flatMap(({ ip, hostnames }) =>
-    ip && hostnames?.length ? [`${ip}\t${hostnames.join("\t")}`] : [],
-  );
+  const aliases: string[] = [];
+  for (const { ip, hostnames } of pod.spec?.hostAliases ?? []) {
+    if (ip && hostnames?.length) aliases.push(`${ip}\t${hostnames.join("\t")}`);
+  }
   const tail = aliases.length ? `\n# Entries added by HostAliases.\n${aliases.join("\n")}\n` : "";
   if (pod.spec?.hostNetwork) return `${HEADER} (host network).\n${hostFile}${tail}`;
   const lines = [

@@ -83,7 +83,9 @@ export class CsiDriver {
 
   private async capabilities(): Promise<ReadonlySet<number>> {
     const { capabilities } = await this.call(NodeService.nodeGetCapabilities, {});
-    return new Set(capabilities.flatMap(({ type }) => (type ? [type.value.type] : [])));
+    return new Set(
+      capabilities.map(({ type }) => type?.value.type).filter((type) => type !== undefined),
+    );
   }
 
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {

@@ -285,10 +285,11 @@ export class CsiVolumes {
   private async pendingUnstage(): Promise<VolumeData[]> {
     const dirs = await namesIn(join(this.root, PLUGINS));
     const staged = dirs.map(async (driver) =>
-      (await namesIn(join(this.root, PLUGINS, driver))).flatMap(
-        (volume) =>
-          new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load() ?? [],
-      ),
+      (await namesIn(join(this.root, PLUGINS, driver)))
+        .map((volume) =>
+          new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load(),
+        )
+        .filter((data) => data !== undefined && data !== null),
     );
     return (await Promise.all(staged)).flat();
   }
@@ -402,7 +403,9 @@ export class CsiVolumes {
 
   private async report(): Promise<void> {
     this.mustReport = false;
-    const records = (await this.podVolumes()).flatMap(({ data }) => (data.inline ? [] : data));
+    const records = (await this.podVolumes())
+      .map(({ data }) => data)
+      .filter((data) => !data.inline);
     const all = [...records, ...(await this.pendingUnstage())];
     const names = [
       ...new Set(

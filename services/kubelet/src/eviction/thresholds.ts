@@ -55,7 +55,7 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     ]),
   );
 
-  const parse = (text: string, grace: (signal: Signal) => number): Threshold[] => {
+  const parse = (text: string, grace: (signal: Signal) => number): Threshold | undefined => {
     const [name = "", amount] = text.split("<");
     if (amount === undefined) {
       throw new Error(
@@ -66,9 +66,9 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     const signal = signalOf(name);
     const least = amountOf(name, amount);
     // "0%" disables a threshold
-    if (("fraction" in least ? least.fraction : least.value) === 0) return [];
+    if (("fraction" in least ? least.fraction : least.value) === 0) return undefined;
     const reclaim = reclaims.get(signal);
-    return [{ signal, least, graceMs: grace(signal), ...(reclaim ? { reclaim } : {}) }];
+    return { signal, least, graceMs: grace(signal), ...(reclaim ? { reclaim } : {}) };
   };
 
   const softGrace = (signal: Signal) => {
@@ -80,9 +80,9 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
   };
 
   return [
-    ...flags.hard.flatMap((text) => parse(text, () => 0)),
-    ...flags.soft.flatMap((text) => parse(text, softGrace)),
-  ];
+    ...flags.hard.map((text) => parse(text, () => 0)),
+    ...flags.soft.map((text) => parse(text, softGrace)),
+  ].filter((threshold) => threshold !== undefined);
 }
 
 function signalOf(name: string): Signal {

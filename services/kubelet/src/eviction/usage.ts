@@ -90,10 +90,13 @@ export async function diskUsage(
   const logs = podLogDirectory(deps.logDirectory, pod);
   const containers = allContainers(pod).map((c) => c.name);
 
-  const volumes = (pod.spec?.volumes ?? []).flatMap((volume) => {
+  const volumes: { name: string; path: string }[] = [];
+  for (const volume of pod.spec?.volumes ?? []) {
     const plan = planVolume(deps.rootDirectory, pod, volume);
-    return plan.kind === "emptyDir" && !plan.memory ? [{ name: volume.name, path: plan.path }] : [];
-  });
+    if (plan.kind === "emptyDir" && !plan.memory) {
+      volumes.push({ name: volume.name, path: plan.path });
+    }
+  }
   const volumePaths = volumes.map((v) => v.path);
   const sizes = await directorySizes(volumePaths, false, unit);
   const logPaths = containers.map((name) => join(logs, name));

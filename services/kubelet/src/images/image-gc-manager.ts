@@ -111,15 +111,17 @@ export class ImageGCManager {
     // Several runtime handlers may list the same ID, and removing it would affect all of them.
     const pinned = new Set(images.filter((image) => image.pinned).map(({ id }) => id));
     for (const id of this.records.keys()) if (!existing.has(id)) this.records.delete(id);
-    return images.flatMap((image) => {
+    const unused: { image: Image; record: ImageRecord }[] = [];
+    for (const image of images) {
       const record = this.records.get(image.id) ?? { firstMs: clock.now(), usedMs: clock.now() };
       this.records.set(image.id, record);
-      if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name))) {
-        return pinned.has(image.id) ? [] : [{ image, record }];
+      if ([image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name))) {
+        record.usedMs = clock.now();
+      } else if (!pinned.has(image.id)) {
+        unused.push({ image, record });
       }
-      record.usedMs = clock.now();
-      return [];
-    });
+    }
+    return unused;
   }
 
   /** Removes images until `toFreeBytes` are freed. Returns the size of the removed images. */

@@ -14,10 +14,12 @@ export function desiredRoutes(nodes: readonly Node[], self: string): PodRoute[] 
       const addresses = (node.status?.addresses ?? [])
         .filter((a) => a.type === "InternalIP")
         .map((a) => a.address);
-      return getPodCIDRs(node).flatMap((cidr) => {
+      const routes: PodRoute[] = [];
+      for (const cidr of getPodCIDRs(node)) {
         const via = addresses.find((address) => getIpFamily(address) === getIpFamily(cidr));
-        return via ? [{ cidr, via }] : [];
-      });
+        if (via) routes.push({ cidr, via });
+      }
+      return routes;
     });
 }
 
@@ -30,10 +32,12 @@ export const ROUTE_PROTOCOL = "213";
 
 /** Parses the output of `ip route show proto 213`. */
 export function parseRoutes(output: string): PodRoute[] {
-  return output.split("\n").flatMap((line) => {
+  const routes: PodRoute[] = [];
+  for (const line of output.split("\n")) {
     const match = /^(\S+) via (\S+)/.exec(line.trim());
-    return match?.[1] && match[2] ? [{ cidr: match[1], via: match[2] }] : [];
-  });
+    if (match?.[1] && match[2]) routes.push({ cidr: match[1], via: match[2] });
+  }
+  return routes;
 }
 
 /**
@@ -43,12 +47,14 @@ export function parseRoutes(output: string): PodRoute[] {
 export function parseKernelRoutes(text: string): PodRoute[] {
   const address = (hex: string) =>
     [6, 4, 2, 0].map((at) => Number.parseInt(hex.slice(at, at + 2), 16)).join(".");
-  return text.split("\n").flatMap((line) => {
+  const routes: PodRoute[] = [];
+  for (const line of text.split("\n")) {
     const [, destination = "", gateway = "", , , , , mask = ""] = line.split("\t");
-    if (!/^[0-9A-F]{8}$/.test(gateway) || gateway === "00000000") return [];
+    if (!/^[0-9A-F]{8}$/.test(gateway) || gateway === "00000000") continue;
     const bits = Number.parseInt(mask, 16).toString(2).replaceAll("0", "").length;
-    return [{ cidr: `${address(destination)}/${bits}`, via: address(gateway) }];
-  });
+    routes.push({ cidr: `${address(destination)}/${bits}`, via: address(gateway) });
+  }
+  return routes;
 }
 
 /**
@@ -57,13 +63,16 @@ export function parseKernelRoutes(text: string): PodRoute[] {
  */
 export function parseKernelIPv6Routes(text: string): PodRoute[] {
   const address = (hex: string) => formatIp({ bits: 128, value: BigInt(`0x${hex}`) });
-  return text.split("\n").flatMap((line) => {
+  const routes: PodRoute[] = [];
+  for (const line of text.split("\n")) {
     const [destination = "", prefix = "", , , gateway = ""] = line.split(/\s+/);
-    if (!/^[0-9a-f]{32}$/.test(gateway) || /^0+$/.test(gateway)) return [];
-    return [
-      { cidr: `${address(destination)}/${Number.parseInt(prefix, 16)}`, via: address(gateway) },
-    ];
-  });
+    if (!/^[0-9a-f]{32}$/.test(gateway) || /^0+$/.test(gateway)) continue;
+    routes.push({
+      cidr: `${address(destination)}/${Number.parseInt(prefix, 16)}`,
+      via: address(gateway),
+    });
+  }
+  return routes;
 }
 
 export const equalRoutes = (a: PodRoute, b: PodRoute): boolean =>

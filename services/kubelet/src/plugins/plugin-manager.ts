@@ -129,9 +129,9 @@ export class PluginManager {
 
   private async deregisterPlugin(socket: string): Promise<void> {
     const { type, name } = this.sockets.get(socket)!;
-    const instances = [...this.sockets].flatMap(([path, other]) =>
-      other.type === type && other.name === name ? path : [],
-    );
+    const instances = [...this.sockets]
+      .filter(([, other]) => other.type === type && other.name === name)
+      .map(([path]) => path);
     this.sockets.delete(socket);
     if (instances.length > 1) {
       if (instances.at(-1) !== socket) return;

@@ -42,12 +42,16 @@ export function restartSources(pod: Pod, observed: ObservedPod): ObservedContain
   const [sandbox] = observed.sandboxes;
   // A new sandbox is created, in which all containers restart anyway.
   if (!sandbox?.ready) return [];
-  return [...initContainers(pod), ...mainContainers(pod)].flatMap((container) => {
+  const sources: ObservedContainer[] = [];
+  for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
     const last = latest(observed, container.name);
-    return last?.sandboxId === sandbox.id &&
+    if (
+      last?.sandboxId === sandbox.id &&
       last.state === "exited" &&
       restartsAllAfter(container, last.exitCode)
-      ? [last]
-      : [];
-  });
+    ) {
+      sources.push(last);
+    }
+  }
+  return sources;
 }

@@ -112,14 +112,15 @@ export class ProbeManager implements ProbeResults {
     before: PreviousStatus = {},
   ): void {
     if (this.closed || this.probed.has(containerId)) return;
-    const workers = KINDS.flatMap((kind) => {
+    const workers: ProbeWorker[] = [];
+    for (const kind of KINDS) {
       const spec = getProbe(container, kind);
-      if (!spec) return [];
+      if (!spec) continue;
       const state = initialState(kind);
       if (before.ready || (before.started && kind === "startup")) state.result = true;
       const isTriggered = kind === "readiness" && !before.started && !spec.initialDelaySeconds;
-      return [{ kind, spec, state, isTriggered, dueMs: 0, extraMs: FIRST_EXTRA_MS } as ProbeWorker];
-    });
+      workers.push({ kind, spec, state, isTriggered, dueMs: 0, extraMs: FIRST_EXTRA_MS });
+    }
     if (workers.length === 0) return;
     const probed: ProbedContainer = {
       pod,

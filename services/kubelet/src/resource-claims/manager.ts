@@ -145,19 +145,22 @@ export class DraManager {
     container: Container,
   ): { claim: Claim; devices: (Device & { driver: string })[] }[] {
     const names = claimNames(pod);
-    return usesOf(pod, container).flatMap(({ name, gets }) => {
+    const assigned = [];
+    for (const { name, gets } of usesOf(pod, container)) {
       const claim = this.known(pod, names.get(name));
-      if (!claim) return [];
+      if (!claim) continue;
       const matching = ([driver, devices = []]: [string, Device[] | undefined]) =>
         devices.filter(gets).map((device) => ({ ...device, driver }));
-      return { claim, devices: Object.entries(claim.devices).flatMap(matching) };
-    });
+      assigned.push({ claim, devices: Object.entries(claim.devices).flatMap(matching) });
+    }
+    return assigned;
   }
 
   /** Returns the health of a container's devices for each of its claims, by their CDI names. */
   health(pod: Pod, container: Container): NonNullable<ContainerStatus["allocatedResourcesStatus"]> {
     const names = claimNames(pod);
-    return (container.resources?.claims ?? []).flatMap(({ name, request }) => {
+    const statuses = [];
+    for (const { name, request } of container.resources?.claims ?? []) {
       const devices = Object.entries(this.known(pod, names.get(name))?.devices ?? {}).flatMap(
         ([driver, list = []]) =>
           list
@@ -168,10 +171,11 @@ export class DraManager {
             })),
       );
       const resources = [...new Map(devices.map((device) => [device.resourceID, device])).values()];
-      return resources.length === 0
-        ? []
-        : [{ name: request ? `claim:${name}/${request}` : `claim:${name}`, resources }];
-    });
+      if (resources.length > 0) {
+        statuses.push({ name: request ? `claim:${name}/${request}` : `claim:${name}`, resources });
+      }
+    }
+    return statuses;
   }
 
   /**

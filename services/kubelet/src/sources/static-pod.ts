@@ -88,9 +88,9 @@ function defaultContainer(container: Container): Container {
     ...container,
     ports: container.ports?.map((p) => ({ protocol: "TCP", ...p })),
     ...Object.fromEntries(
-      (["livenessProbe", "readinessProbe", "startupProbe"] as const).flatMap((k) =>
-        container[k] ? [[k, defaultProbe(container[k])]] : [],
-      ),
+      (["livenessProbe", "readinessProbe", "startupProbe"] as const)
+        .map((k) => [k, container[k] && defaultProbe(container[k])] as const)
+        .filter(([, probe]) => probe),
     ),
   };
 }

@@ -158,15 +158,19 @@ function readyCondition(
   previous: readonly PodCondition[],
 ): ConditionResult {
   if (!containersReady.status) return { ...containersReady, type: "Ready" };
-  const messages = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
+  const messages: string[] = [];
+  for (const { conditionType } of pod.spec?.readinessGates ?? []) {
     const gate = previous.find(({ type }) => type === conditionType);
     if (!gate) {
-      return [`corresponding condition of pod readiness gate "${conditionType}" does not exist.`];
+      messages.push(
+        `corresponding condition of pod readiness gate "${conditionType}" does not exist.`,
+      );
+    } else if (gate.status !== "True") {
+      messages.push(
+        `the status of pod readiness gate "${conditionType}" is not "True", but ${gate.status}`,
+      );
     }
-    return gate.status === "True"
-      ? []
-      : [`the status of pod readiness gate "${conditionType}" is not "True", but ${gate.status}`];
-  });
+  }
   if (messages.length === 0) return { type: "Ready", status: true };
   return {
     type: "Ready",

@@ -21,7 +21,7 @@ export interface MountedVolume {
 }
 
 export const volumeGroups = (volumes: ReadonlyMap<string, MountedVolume>): number[] =>
-  [...volumes.values()].flatMap(({ group }) => group ?? []);
+  [...volumes.values()].map(({ group }) => group).filter((group) => group !== undefined);
 
 /** A claim whose volume is mounted by a pod on this node. */
 export interface MountedClaim {
@@ -99,9 +99,10 @@ export class VolumeManager {
     );
 
     // Block devices are omitted, because a device file doesn't report usage.
-    const claims = resolved.flatMap(({ persistent, block }, i) =>
-      block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }],
-    );
+    const claims: Partial<MountedClaim>[] = [];
+    for (const [i, { persistent, block }] of resolved.entries()) {
+      if (!block) claims.push({ ...persistent?.spec?.claimRef, path: paths[i]! });
+    }
     this.claimed.set(
       pod.metadata.uid,
       claims.filter((claim): claim is MountedClaim => claim.name !== undefined),
@@ -160,7 +161,7 @@ export class VolumeManager {
       .filter((_, i) => results[i]!.status === "rejected")
       .map(({ name }) => name);
     if (failed.length > 0) {
-      const why = results.flatMap((r) => (r.status === "rejected" ? [formatError(r.reason)] : []));
+      const why = results.filter((r) => r.status === "rejected").map((r) => formatError(r.reason));
       const names = `[${failed.join(" ")}]`;
       const message = `Unable to attach or mount volumes: unmounted volumes=${names}, unattached volumes=[], failed to process volumes=${names}`;
       throw new SyncError("FailedMount", `${message}: ${why.join(", ")}`);

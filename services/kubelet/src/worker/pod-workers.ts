@@ -154,9 +154,10 @@ export class PodWorkers {
 
   /** Retries the pending resizes, in priority order. */
   private retryResizes(): void {
-    const waiting = this.all().flatMap((worker) =>
-      worker.waiting ? [{ worker, ...worker.waiting }] : [],
-    );
+    const waiting = [];
+    for (const worker of this.all()) {
+      if (worker.waiting) waiting.push({ worker, ...worker.waiting });
+    }
     for (const { worker } of waiting.sort(comparePendingResizes)) worker.retryResize();
   }
 

@@ -138,7 +138,7 @@ export function findLogs(
       : [[file]];
   const found = requested.map((names) => ({ name: names[0]!, path: find(names) }));
   return {
-    files: found.flatMap(({ path }) => path ?? []),
+    files: found.map(({ path }) => path).filter((path) => path !== undefined),
     missing: found.filter(({ path }) => path === undefined).map(({ name }) => name),
   };
 }

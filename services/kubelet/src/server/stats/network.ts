@@ -20,9 +20,10 @@ interface Counters {
  */
 export async function readNetwork(main: MainProcess): Promise<InterfaceCounters[]> {
   const text = await readProcFile(main, "net/dev");
-  return text.split("\n").flatMap((line) => {
+  const interfaces: InterfaceCounters[] = [];
+  for (const line of text.split("\n")) {
     const [, name, rest] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
-    if (!name || rest === undefined || name === "lo") return [];
+    if (!name || rest === undefined || name === "lo") continue;
     const values = rest.split(/\s+/).map(Number);
     const counters = (at: number): Counters => ({
       bytes: values[at]!,
@@ -30,6 +31,7 @@ export async function readNetwork(main: MainProcess): Promise<InterfaceCounters[
       errors: values[at + 2]!,
       dropped: values[at + 3]!,
     });
-    return [{ name, received: counters(0), sent: counters(8) }];
-  });
+    interfaces.push({ name, received: counters(0), sent: counters(8) });
+  }
+  return interfaces;
 }

@@ -34,20 +34,16 @@ export class VolumeMetrics {
       ...new Map(claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values(),
     ];
     const stats = await Promise.all(unique.map(({ path }) => this.statVolume(path)));
+    const measured: { labels: Record<string, string>; usage: StatsFs }[] = [];
+    for (const [i, { namespace, name }] of unique.entries()) {
+      const usage = stats[i];
+      if (usage) measured.push({ labels: { namespace, persistentvolumeclaim: name }, usage });
+    }
     return METRICS.map(([name, help, of]) => ({
       name: `kubelet_volume_stats_${name}`,
       help,
       type: "gauge",
-      samples: unique.flatMap((claim, i) =>
-        stats[i]
-          ? [
-              {
-                labels: { namespace: claim.namespace, persistentvolumeclaim: claim.name },
-                value: of(stats[i]),
-              },
-            ]
-          : [],
-      ),
+      samples: measured.map(({ labels, usage }) => ({ labels, value: of(usage) })),
     }));
   }
 
