@@ -8,34 +8,49 @@ export interface Sources {
   secret(key: string): Secret | undefined;
 }
 
+/** A Secret or Service that an Ingress, Gateway or route refers to is missing or unusable. */
+export class SourceError extends Error {}
+
 export const decodeSecret = (secret: Secret, key: string): string | undefined => {
   const value = secret.data?.[key];
   return value === undefined ? undefined : Buffer.from(value, "base64").toString("utf8");
 };
 
 /** The result of loading each Secret's certificate, so that it is only loaded once. */
-const certificates = new WeakMap<Secret, Certificate | string>();
+const certificates = new WeakMap<Secret, Certificate | SourceError>();
 
-/** Returns the certificate in a kubernetes.io/tls Secret, or an error message. */
+/**
+ * Returns the certificate in a kubernetes.io/tls Secret.
+ * @throws SourceError if the Secret doesn't exist or has no usable certificate
+ */
 export function getCertificate(
+  secret: Secret | undefined,
+  check: (certificate: Certificate) => void,
+): Certificate {
+  if (!secret) throw new SourceError("it does not exist");
+  const found = certificates.get(secret) ?? loadCertificate(secret, check);
+  certificates.set(secret, found);
+  if (found instanceof SourceError) throw found;
+  return found;
+}
+
+/** Loads a Secret's certificate. An error is returned, so that it can be cached too. */
+function loadCertificate(
   secret: Secret,
   check: (certificate: Certificate) => void,
-): Certificate | string {
-  const known = certificates.get(secret);
-  if (known !== undefined) return known;
+): Certificate | SourceError {
   const cert = decodeSecret(secret, "tls.crt");
   const key = decodeSecret(secret, "tls.key");
-  let found: Certificate | string = "it has no tls.crt and tls.key";
-  if (cert !== undefined && key !== undefined) {
-    try {
-      found = { cert, key };
-      check(found);
-    } catch (error) {
-      found = `its certificate can't be used: ${(error as Error).message}`;
-    }
+  if (cert === undefined || key === undefined) {
+    return new SourceError("it has no tls.crt and tls.key");
   }
-  certificates.set(secret, found);
-  return found;
+  const certificate = { cert, key };
+  try {
+    check(certificate);
+    return certificate;
+  } catch (cause) {
+    return new SourceError(`its certificate can't be used: ${(cause as Error).message}`, { cause });
+  }
 }
 
 /** Protocols that a service's port names in `appProtocol` (KEP-3726). */
@@ -45,15 +60,18 @@ const APP_PROTOCOLS: Record<string, Protocol> = {
   HTTPS: "https",
 };
 
-/** Returns the Service port with this number or name, or an error message. */
+/**
+ * Returns the Service port with this number or name.
+ * @throws SourceError if the Service or the port doesn't exist
+ */
 export function resolveTarget(
   sources: Sources,
   key: string,
   port: { name?: string; number?: number } | undefined,
   protocol: Protocol | undefined,
-): Target | string {
+): Target {
   const service = sources.service(key);
-  if (!service) return `service "${key}" does not exist`;
+  if (!service) throw new SourceError(`service "${key}" does not exist`);
   const ports = service.spec?.ports ?? [];
   const found = ports.find((one) =>
     port?.name ? one.name === port.name : one.port === port?.number,
@@ -62,7 +80,7 @@ export function resolveTarget(
   if (!found && service.spec?.type === "ExternalName" && port?.number) {
     return { service: key, portName: "", port: port.number, protocol: protocol ?? "http" };
   }
-  if (!found) return `service "${key}" has no port ${port?.name ?? port?.number}`;
+  if (!found) throw new SourceError(`service "${key}" has no port ${port?.name ?? port?.number}`);
   const desired = protocol ?? APP_PROTOCOLS[found.appProtocol ?? ""] ?? "http";
   return { service: key, portName: found.name ?? "", port: found.port, protocol: desired };
 }

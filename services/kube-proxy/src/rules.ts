@@ -101,8 +101,7 @@ function* rulesOf(
     const rule = (
       address: string,
       number: number,
-      local: boolean,
-      preserveSource: readonly string[],
+      { local, preserveSource }: { local: boolean; preserveSource: readonly string[] },
     ): Rule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
       protocol,
@@ -119,17 +118,20 @@ function* rulesOf(
     });
 
     for (const ip of clusterIPs(service)) {
-      yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
+      yield rule(ip, port.port, {
+        local: spec.internalTrafficPolicy === "Local",
+        preserveSource: node.podRanges,
+      });
     }
 
     const externalLocal = spec.externalTrafficPolicy === "Local";
     const external = (ip: string, number: number): Rule => {
-      if (!externalLocal) return rule(ip, number, false, []);
+      if (!externalLocal) return rule(ip, number, { local: false, preserveSource: [] });
       // Endpoints on other nodes would respond to an external client directly.
-      const local = rule(ip, number, true, ALL_CIDRS);
+      const local = rule(ip, number, { local: true, preserveSource: ALL_CIDRS });
       // The policy only applies to external clients. As in upstream, in-cluster clients get all
       // endpoints.
-      const { backends } = rule(ip, number, false, []);
+      const { backends } = rule(ip, number, { local: false, preserveSource: [] });
       return backends.join() === local.backends.join()
         ? local
         : { ...local, internal: { clients: internalClients, backends } };

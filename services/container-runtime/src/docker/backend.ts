@@ -183,11 +183,11 @@ function containerCalls({ context, containers }: BackendDeps) {
       lists.afterChange("container", id, containers.stop(id, timeoutSeconds)),
     removeContainer: (id) => lists.afterChange("container", id, containers.remove(id)),
     listContainers: (filter) => containers.list(filter),
-    containerStatus: (id, verbose) => containers.status(id, verbose),
+    containerStatus: (id, verbose) => containers.status(id, { verbose }),
     updateResources: (id, resources) => containers.update(id, resources),
     reopenLog: async () => {}, // Docker rotates its log itself, and the link to it stays valid
     async containerStats(id) {
-      const { status } = await containers.status(id, false);
+      const { status } = await containers.status(id);
       if (!status) throw criErrors.containerNotFound(id);
 
       const stats = await readStats(context, status);

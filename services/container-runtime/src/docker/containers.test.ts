@@ -82,7 +82,7 @@ function setUp(t: TestContext, kernelLog: string[] = []) {
    * late events.
    */
   const reason = async (containers: Containers, duringCall = () => {}) => {
-    const response = containers.status("own", false);
+    const response = containers.status("own");
     await settled();
     duringCall();
     await settled();

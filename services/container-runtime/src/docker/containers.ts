@@ -241,7 +241,7 @@ export class Containers {
       .filter((c) => matchesContainer(c, filter));
   }
 
-  async status(id: string, verbose: boolean): Promise<ContainerStatusResponse> {
+  async status(id: string, { verbose = false } = {}): Promise<ContainerStatusResponse> {
     let found = await this.inspect(id);
     let isOomKilled = this.wasOomKilled(found);
     if (!isOomKilled && !this.killed.has(id) && mayHaveRunOutOfMemory(found)) {

@@ -113,12 +113,12 @@ export function mountBundle(plan: BundlePlan): void {
     for (const [i, volume] of plan.volumes.entries()) {
       attachTree(
         shared[i] ?? clone(volume),
-        mountPoint(join(bundle, BUNDLE.volume(i)), volume.isFile),
+        mountPoint(join(bundle, BUNDLE.volume(i)), { isFile: volume.isFile }),
       );
     }
     // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
     for (const { kind, path } of plan.namespaces) {
-      mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
+      mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), { isFile: true }), "", MS.BIND);
     }
 
     makeDevices(bundle, plan.inUserNamespace);
@@ -142,13 +142,13 @@ export function mountPauseBundle(
   const bundle = mountBundleDirectory(dir);
   const rootfs = join(bundle, BUNDLE.rootfs);
   for (const directory of [rootfs, `${rootfs}/dev`]) {
-    chmodSync(mountPoint(directory, false), 0o755);
+    chmodSync(mountPoint(directory), 0o755);
     if (ids) chownSync(directory, ids.first, ids.first);
   }
   // crun 1.21 needs a mount point if it can't resolve the absolute path
   mount(rootfs, rootfs, "", MS.BIND);
   symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
-  mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
+  mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), { isFile: true }), "", MS.BIND);
   finishBundle(bundle, spec);
 }
 
@@ -157,7 +157,7 @@ export function mountPauseBundle(
  * enter the state directory. crun starts in the bundle, and uses relative paths.
  */
 function mountBundleDirectory(dir: string): string {
-  const bundle = mountPoint(getBundlePath(dir), false);
+  const bundle = mountPoint(getBundlePath(dir));
   mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
   return bundle;
 }
@@ -210,7 +210,7 @@ function mountRoot(
 
   const forPod = (layer: string) => {
     if (userNamespace === undefined) return layer;
-    const target = mountPoint(`${bundle}/layer-${layers++}`, false);
+    const target = mountPoint(`${bundle}/layer-${layers++}`);
     describeFailure(`mount the image ${ID_MAPPED}`, () =>
       bindMount(layer, target, { userNamespace }),
     );
@@ -221,9 +221,9 @@ function mountRoot(
     describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
   }
 
-  const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
+  const rootfs = mountPoint(join(bundle, BUNDLE.rootfs));
   if (overlay) {
-    const layer = mountPoint(`${dir}/layer`, false);
+    const layer = mountPoint(`${dir}/layer`);
     if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${MAX_UPPER_BYTES}`);
     const writable = makeWritableLayer(layer);
     if (ids) chownSync(writable.upper, ids.first, ids.first);
@@ -249,9 +249,9 @@ function mountRoot(
 }
 
 function makeWritableLayer(dir: string): { upper: string; work: string } {
-  const upper = mountPoint(`${dir}/upper`, false);
+  const upper = mountPoint(`${dir}/upper`);
   chmodSync(upper, 0o755);
-  return { upper, work: mountPoint(`${dir}/work`, false) };
+  return { upper, work: mountPoint(`${dir}/work`) };
 }
 
 /**
@@ -294,7 +294,7 @@ function isUnlinkedFile(path: string): boolean {
  */
 function makeDevices(bundle: string, inUserNamespace: boolean): void {
   if (inUserNamespace) {
-    bindMount("/dev/null", mountPoint(join(bundle, BUNDLE.device("null")), true), {
+    bindMount("/dev/null", mountPoint(join(bundle, BUNDLE.device("null")), { isFile: true }), {
       readonly: kernelAtLeast(5, 12),
     });
     return;
@@ -331,7 +331,7 @@ function unprotectProc(): void {
   );
 }
 
-function mountPoint(path: string, isFile: boolean): string {
+function mountPoint(path: string, { isFile = false } = {}): string {
   if (isFile) {
     writeFileSync(path, "");
   } else {

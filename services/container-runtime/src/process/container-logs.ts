@@ -29,7 +29,7 @@ export class ContainerLogs {
       return (
         record !== undefined &&
         this.pumps.has(id) &&
-        this.follow(record, record.phase.kind !== "running")
+        this.follow(record, { final: record.phase.kind !== "running" })
       );
     });
   }
@@ -46,9 +46,9 @@ export class ContainerLogs {
 
   /**
    * Copies new output to the log. Returns true if there was any, or if it has to be retried.
-   * @param final whether the container has exited
+   * @param options.final whether the container has exited
    */
-  follow(record: ContainerRecord, final: boolean): boolean {
+  follow(record: ContainerRecord, { final }: { final: boolean }): boolean {
     if (final) this.closePipes(record.id);
     try {
       const moved = this.pumpOf(record)?.pump(final) ?? false;
@@ -84,7 +84,7 @@ export class ContainerLogs {
     for (const id of new Set([...this.pumps.keys(), ...this.pipes.keys()])) {
       this.closePipes(id);
       const record = this.context.containers.get(id);
-      if (record) this.follow(record, record.phase.kind !== "running");
+      if (record) this.follow(record, { final: record.phase.kind !== "running" });
       this.close(id);
     }
   }

@@ -41,7 +41,7 @@ export class Containers {
     for (const record of context.containers.values()) {
       if (record.phase.kind !== "running") continue;
       this.logs.open(record);
-      this.logs.follow(record, false);
+      this.logs.follow(record, { final: false });
       this.exits.watchOrphan(record);
     }
   }
@@ -145,7 +145,7 @@ export class Containers {
     }
 
     // This creates the log, so that a container that never prints has an empty one.
-    logs.follow(record, false);
+    logs.follow(record, { final: false });
     context.events.emit("started", id, record.sandboxId);
     exits.refresh(record);
 

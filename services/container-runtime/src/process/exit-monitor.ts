@@ -112,7 +112,7 @@ export class ExitMonitor {
     this.liftCpuLimit(record);
     closeStdin(record.id);
     // As with containerd, it has an empty log.
-    this.logs.follow(record, true);
+    this.logs.follow(record, { final: true });
     const finishedMs = this.context.clock.now();
     record.phase = {
       kind: "exited",
@@ -148,7 +148,7 @@ export class ExitMonitor {
     startedMs: number,
     exit: { code: number; atMs: number } | undefined,
   ): void {
-    this.logs.follow(record, true);
+    this.logs.follow(record, { final: true });
     closeStdin(record.id);
     this.killLeftovers(record);
     this.liftCpuLimit(record);

@@ -16,7 +16,7 @@ import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
 import type { Certificate, Entry, Listener } from "../routing/table.ts";
-import { getCertificate, type Sources } from "../sources.ts";
+import { getCertificate, SourceError, type Sources } from "../sources.ts";
 import { attach, routeKinds } from "./attach.ts";
 import { isGranted, resolveBackend, type Unresolved } from "./references.ts";
 import { compileRules } from "./rules.ts";
@@ -222,11 +222,11 @@ function validateListener(
       );
     } else {
       const secret = input.sources.secret(key);
-      const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-      if (typeof found === "string") {
-        setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
-      } else {
-        state.certificates.push(found);
+      try {
+        state.certificates.push(getCertificate(secret, input.checkCertificate));
+      } catch (error) {
+        if (!(error instanceof SourceError)) throw error;
+        setUnresolved("InvalidCertificateRef", `secret "${key}": ${error.message}`);
       }
     }
   }

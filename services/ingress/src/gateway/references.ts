@@ -1,6 +1,6 @@
 import { GATEWAY_GROUP, type Reference, type ReferenceGrant } from "@flotilla/api/gateway-api.ts";
 import type { Target } from "../routing/route.ts";
-import { resolveTarget, type Sources } from "../sources.ts";
+import { resolveTarget, SourceError, type Sources } from "../sources.ts";
 
 /** Why a reference can't be resolved, with its Gateway API condition reason. */
 export interface Unresolved {
@@ -55,11 +55,15 @@ export function resolveBackend(
       message: `no ReferenceGrant in namespace "${namespace}" allows the use of service "${name}"`,
     };
   }
-  const found = resolveTarget(
-    sources,
-    `${namespace}/${name}`,
-    { number: port },
-    from.kind === "GRPCRoute" ? "h2c" : undefined,
-  );
-  return typeof found === "string" ? { reason: "BackendNotFound", message: found } : found;
+  try {
+    return resolveTarget(
+      sources,
+      `${namespace}/${name}`,
+      { number: port },
+      from.kind === "GRPCRoute" ? "h2c" : undefined,
+    );
+  } catch (error) {
+    if (!(error instanceof SourceError)) throw error;
+    return { reason: "BackendNotFound", message: error.message };
+  }
 }

@@ -6,7 +6,13 @@ import { Pattern } from "../routing/pattern.ts";
 import type { Backend, BasicAuth, PathMatch, Route, Rule } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
 import type { Certificate, Entry } from "../routing/table.ts";
-import { decodeSecret, getCertificate, resolveTarget, type Sources } from "../sources.ts";
+import {
+  decodeSecret,
+  getCertificate,
+  resolveTarget,
+  SourceError,
+  type Sources,
+} from "../sources.ts";
 import { readAnnotations } from "./annotations.ts";
 import { type IngressBackend, parseDefaultBackend } from "./default-backend.ts";
 import { parseAffinity, parseRateLimits, type Settings } from "./settings.ts";
@@ -143,13 +149,13 @@ function compileCertificates(
       if (secretName) {
         const key = `${ingress.metadata.namespace}/${secretName}`;
         const secret = input.sources.secret(key);
-        const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-        if (typeof found === "string") {
+        try {
+          certificate = getCertificate(secret, input.checkCertificate);
+        } catch (error) {
+          if (!(error instanceof SourceError)) throw error;
           warn(ingress)(
-            `secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`,
+            `secret "${key}" for TLS: ${error.message}; a self-signed certificate is used instead`,
           );
-        } else {
-          certificate = found;
         }
       }
       for (const name of names) certificates.at(name, () => certificate);
@@ -286,16 +292,18 @@ class RuleBuilder {
   }
 
   backend({ service, resource }: IngressBackend): Backend {
-    const found = service
-      ? resolveTarget(
-          this.sources,
-          `${this.ingress.metadata.namespace}/${service.name}`,
-          service.port,
-          this.protocol(),
-        )
-      : `backends of the kind ${resource?.kind} are not supported`;
-    if (typeof found === "string") this.warn(found);
-    return { weight: 1, target: typeof found === "string" ? undefined : found };
+    if (!service) {
+      this.warn(`backends of the kind ${resource?.kind} are not supported`);
+      return { weight: 1, target: undefined };
+    }
+    const key = `${this.ingress.metadata.namespace}/${service.name}`;
+    try {
+      return { weight: 1, target: resolveTarget(this.sources, key, service.port, this.protocol()) };
+    } catch (error) {
+      if (!(error instanceof SourceError)) throw error;
+      this.warn(error.message);
+      return { weight: 1, target: undefined };
+    }
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { Ingress } from "@flotilla/api";
 import type { DefaultBackend } from "../routing/route.ts";
-import { resolveTarget, type Sources } from "../sources.ts";
+import { resolveTarget, SourceError, type Sources } from "../sources.ts";
 import type { Settings } from "./settings.ts";
 
 export type IngressBackend = NonNullable<NonNullable<Ingress["spec"]>["defaultBackend"]>;
@@ -27,7 +27,12 @@ export function parseDefaultBackend(
   if (name === undefined) return { target: undefined, codes, headers: originHeaders };
   const key = `${metadata.namespace}/${name}`;
   const [first] = sources.service(key)?.spec?.ports ?? [];
-  const target = resolveTarget(sources, key, { number: first?.port }, undefined);
-  if (typeof target === "string") warn(`default backend: ${target}`);
-  return { target: typeof target === "string" ? undefined : target, codes, headers: originHeaders };
+  try {
+    const target = resolveTarget(sources, key, { number: first?.port }, undefined);
+    return { target, codes, headers: originHeaders };
+  } catch (error) {
+    if (!(error instanceof SourceError)) throw error;
+    warn(`default backend: ${error.message}`);
+    return { target: undefined, codes, headers: originHeaders };
+  }
 }

@@ -236,7 +236,7 @@ function sendLocalResponse(
   // An unread request body would prevent the connection from being reused.
   call.request.resume();
   const noBody = text === "" || call.request.method === "HEAD";
-  sendHead(response, code, all, noBody);
+  sendHead(response, code, all, { ended: noBody });
   if (!noBody) response.end(text);
   return noBody ? 0 : text.length;
 }
@@ -281,8 +281,8 @@ function relay(
     response.on("close", resolve);
     response.on("finish", resolve);
 
-    if (inbound.ended) return sendHead(response, inbound.code, headers, true);
-    sendHead(response, inbound.code, headers, false);
+    if (inbound.ended) return sendHead(response, inbound.code, headers, { ended: true });
+    sendHead(response, inbound.code, headers, { ended: false });
 
     body.on("data", (chunk: Buffer) => {
       outcome.sentBytes += chunk.length;

@@ -37,7 +37,7 @@ export function sendHead(
   response: Response,
   code: number,
   headers: HeaderList,
-  ended: boolean,
+  { ended }: { ended: boolean },
 ): void {
   if (!isHttp2(response)) {
     response.writeHead(code, headers);

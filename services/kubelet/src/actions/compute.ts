@@ -197,7 +197,10 @@ function killDecision(
 ): KillDecision | undefined {
   const { name, livenessProbe, startupProbe } = container;
 
-  const decision = (what: string, restarts: boolean, graceSeconds?: unknown): KillDecision => {
+  const decision = (
+    what: string,
+    { restarts, graceSeconds }: { restarts: boolean; graceSeconds?: unknown },
+  ): KillDecision => {
     const isInit = initContainers(pod).some((init) => init.name === name);
     const message = isInit
       ? `Init container ${name} ${what}`
@@ -213,15 +216,14 @@ function killDecision(
   };
 
   if (current.hash !== "" && current.hash !== containerHash(container)) {
-    return decision("definition changed", true);
+    return decision("definition changed", { restarts: true });
   }
 
   const failed = (kind: string, probe: typeof livenessProbe) =>
-    decision(
-      `failed ${kind} probe`,
-      getRestartPolicy(pod, container) !== "Never",
-      probe?.terminationGracePeriodSeconds,
-    );
+    decision(`failed ${kind} probe`, {
+      restarts: getRestartPolicy(pod, container) !== "Never",
+      graceSeconds: probe?.terminationGracePeriodSeconds,
+    });
   if (probes.liveness(current.id) === false) return failed("liveness", livenessProbe);
   if (probes.startup(current.id) === false) return failed("startup", startupProbe);
   return undefined;

@@ -13,8 +13,7 @@ export interface HostStats {
   /** Returns the sizes of directories by path. Missing ones are omitted. */
   directorySizes(
     paths: readonly string[],
-    followLinks: boolean,
-    unit: DiskUnit,
+    options: { followLinks: boolean; unit: DiskUnit },
   ): Promise<Map<string, number>>;
   /** Reads the cgroup of a container's main process. */
   cgroup(main: MainProcess, containerId: string): Promise<{ processes?: number } | undefined>;

@@ -123,7 +123,7 @@ export class EvictionManager {
       const exceeded = overLimit(await diskUsage(this.deps.workerDeps, this.deps.stats, pod));
       if (!exceeded) continue;
       this.deps.workerDeps.metrics?.evicted(exceeded.signal);
-      evicted.push(this.evict(pod, exceeded.message, HARD_GRACE_SECONDS, false));
+      evicted.push(this.evict(pod, exceeded.message, HARD_GRACE_SECONDS, { isDisruption: false }));
     }
     return evicted;
   }
@@ -150,7 +150,7 @@ export class EvictionManager {
         threshold.graceMs === 0
           ? HARD_GRACE_SECONDS
           : getSoftGrace(first.pod, this.settings.softGraceSeconds),
-        true,
+        { isDisruption: true },
       ),
     ];
   }
@@ -166,7 +166,12 @@ export class EvictionManager {
     );
   }
 
-  private evict(pod: Pod, message: string, graceSeconds: number, isDisruption: boolean): Pod {
+  private evict(
+    pod: Pod,
+    message: string,
+    graceSeconds: number,
+    { isDisruption }: { isDisruption: boolean },
+  ): Pod {
     const { workerDeps, workers } = this.deps;
     workerDeps.log.warn("evicting pod", { pod: describePod(pod), why: message });
     workerDeps.events.emit(pod, "Warning", "Evicted", message);

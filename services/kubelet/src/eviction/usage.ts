@@ -98,10 +98,10 @@ export async function diskUsage(
     }
   }
   const volumePaths = volumes.map((v) => v.path);
-  const sizes = await directorySizes(volumePaths, false, unit);
+  const sizes = await directorySizes(volumePaths, { followLinks: false, unit });
   const logPaths = containers.map((name) => join(logs, name));
   // The logs of Docker's containers are behind symlinks.
-  const logSizes = await directorySizes(logPaths, true, unit);
+  const logSizes = await directorySizes(logPaths, { followLinks: true, unit });
 
   for (const name of containers) {
     const container = observed && latest(observed, name);

@@ -99,7 +99,7 @@ const linuxStats = (
   },
   // A single du(1) measures all directories. Files may disappear meanwhile, so its errors are
   // ignored.
-  async directorySizes(paths, followLinks, unit) {
+  async directorySizes(paths, { followLinks, unit }) {
     if (paths.length === 0) return new Map();
     const [flag, factor] = unit === "bytes" ? ["-k", 1024] : ["--inodes", 1];
     const output = await exec("sh", [

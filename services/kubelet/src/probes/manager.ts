@@ -135,7 +135,11 @@ export class ProbeManager implements ProbeResults {
     };
     this.probed.set(containerId, probed);
     for (const worker of workers) {
-      this.arm(probed, worker, this.firstDelayMs(probed, worker, before.started === true));
+      this.arm(
+        probed,
+        worker,
+        this.firstDelayMs(probed, worker, { adopted: before.started === true }),
+      );
     }
   }
 
@@ -183,7 +187,11 @@ export class ProbeManager implements ProbeResults {
     return this.probed.get(id)?.workers.find((w) => w.kind === kind)?.state.result;
   }
 
-  private firstDelayMs(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
+  private firstDelayMs(
+    probed: ProbedContainer,
+    worker: ProbeWorker,
+    { adopted = false } = {},
+  ): number {
     const { initialMs, periodMs } = schedule(worker.spec);
     const sinceMs = this.deps.clock.now() - probed.startedAtMs;
     // Upstream skips the probes within the initial delay, and doesn't add one at its end.
@@ -274,7 +282,7 @@ export class ProbeManager implements ProbeResults {
     if (worker.kind === "startup" && worker.state.result) {
       for (const other of probed.workers) {
         if (other.kind === "readiness") {
-          this.arm(probed, other, this.firstDelayMs(probed, other, false));
+          this.arm(probed, other, this.firstDelayMs(probed, other));
         }
       }
     }

@@ -97,7 +97,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     ? before!
     : failure
       ? "Failed"
-      : podPhase(pod, init, main, input.terminal ?? false);
+      : podPhase(pod, init, main, { terminal: input.terminal ?? false });
   const phase = running && isTerminalPhase(outcome) ? (before ?? "Pending") : outcome;
 
   // The pod was rejected before it started, so there are no container statuses.

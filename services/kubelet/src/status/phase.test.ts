@@ -33,7 +33,7 @@ const check = (policy: string, init: string, main: string, expected: string) =>
       metadata: {},
       spec: { restartPolicy: policy, initContainers: names(init), containers: names(main) },
     } as Pod;
-    assert.equal(podPhase(pod, statuses(init), statuses(main), false), expected);
+    assert.equal(podPhase(pod, statuses(init), statuses(main)), expected);
   });
 
 check("Always", "", "a=running b=running", "Running");

@@ -18,7 +18,7 @@ export function podPhase(
   pod: Pod,
   init: readonly ContainerStatus[],
   main: readonly ContainerStatus[],
-  terminal: boolean,
+  { terminal = false } = {},
 ): PodPhase {
   const counts = count(pod, main);
   const initialization = initProgress(pod, init, counts.running + counts.stopped > 0);
@@ -41,7 +41,7 @@ export function isFinished(
 ): boolean {
   return (
     isTerminalPhase(phase) ||
-    isTerminalPhase(podPhase(pod, initContainerStatuses, containerStatuses, false))
+    isTerminalPhase(podPhase(pod, initContainerStatuses, containerStatuses))
   );
 }
 

@@ -5,7 +5,8 @@ const SETGID = 0o2000;
 const RW_MASK = 0o660;
 const EXEC_MASK = 0o110;
 
-const maskOf = (isDirectory: boolean): number => RW_MASK | (isDirectory ? SETGID | EXEC_MASK : 0);
+const maskOf = ({ isDirectory }: { isDirectory: boolean }): number =>
+  RW_MASK | (isDirectory ? SETGID | EXEC_MASK : 0);
 
 /**
  * Sets the group of a volume and of everything in it to the pod's fsGroup.
@@ -18,7 +19,7 @@ export async function setOwnership(
   policy: string | undefined,
 ): Promise<void> {
   const root = await lstat(path);
-  const mask = maskOf(true);
+  const mask = maskOf({ isDirectory: true });
   if (policy === "OnRootMismatch" && root.gid === gid && (root.mode & mask) === mask) return;
   await chownRecursive(path, gid);
 }
@@ -36,5 +37,7 @@ async function chownRecursive(path: string, gid: number): Promise<void> {
   // Some files can't be changed, such as snapshots or those on a server with root squashing. The
   // pod still starts.
   await lchown(path, found.uid, gid).catch(() => {});
-  await chmod(path, (found.mode & 0o7777) | maskOf(found.isDirectory())).catch(() => {});
+  await chmod(path, (found.mode & 0o7777) | maskOf({ isDirectory: found.isDirectory() })).catch(
+    () => {},
+  );
 }

@@ -10,7 +10,7 @@ export interface KubeletMetricsRecorder {
   /** Called when a pod runs. `tookMs` is the time since the kubelet first saw it. */
   podStarted(tookMs: number): void;
   /** Called after each attempt to create a pod's sandbox. */
-  sandboxCreated(hasUserNamespace: boolean, failed: boolean): void;
+  sandboxCreated(hasUserNamespace: boolean, outcome: { failed: boolean }): void;
   /**
    * Called after each attempt to start a container. `failure` is the reason, such as
    * "ErrImagePull".

@@ -294,11 +294,11 @@ async function createSandbox(
   const hasUserNamespace = pod.spec?.hostUsers === false;
   try {
     const id = await deps.starts.run(isCritical(pod) ? "critical" : "begin", signal, start);
-    deps.metrics?.sandboxCreated(hasUserNamespace, false);
+    deps.metrics?.sandboxCreated(hasUserNamespace, { failed: false });
     return id;
   } catch (error) {
     if (signal.aborted) throw error;
-    deps.metrics?.sandboxCreated(hasUserNamespace, true);
+    deps.metrics?.sandboxCreated(hasUserNamespace, { failed: true });
     throw new SyncError(
       "FailedCreatePodSandBox",
       `Failed to create pod sandbox: ${formatError(error)}`,

@@ -115,7 +115,7 @@ const statsOf = (disk: FileTree): HostStats => ({
     capacityBytes: RESOURCES.diskBytes,
     availableBytes: RESOURCES.diskBytes - sizeOf(disk.root, "bytes"),
   }),
-  directorySizes: async (paths, _followLinks, unit) =>
+  directorySizes: async (paths, { unit }) =>
     new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
 });
 

@@ -279,7 +279,7 @@ export class KubeletMetrics {
     return () => errors.inc();
   }
 
-  sandboxCreated(hasUserNamespace: boolean, failed: boolean): void {
+  sandboxCreated(hasUserNamespace: boolean, { failed }: { failed: boolean }): void {
     this.pods.inc();
     if (failed) this.podErrors.inc();
     if (hasUserNamespace) this.userNamespacedPods.inc();
