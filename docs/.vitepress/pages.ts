@@ -9,7 +9,7 @@ import type { DefaultTheme } from "vitepress";
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const INDEX = "docs/README.md";
 
-const tokensOf = (path: string): Token[] => marked.lexer(readFileSync(join(ROOT, path), "utf8"));
+const readTokens = (path: string): Token[] => marked.lexer(readFileSync(join(ROOT, path), "utf8"));
 
 function linksIn(tokens: Token[]): { href: string; text: string }[] {
   const links: { href: string; text: string }[] = [];
@@ -34,7 +34,7 @@ export function linkTarget(document: string, href: string): string | undefined {
 export function documents(): Set<string> {
   const found = new Set([INDEX]);
   for (const document of found) {
-    for (const { href } of linksIn(tokensOf(document))) {
+    for (const { href } of linksIn(readTokens(document))) {
       const target = linkTarget(document, href);
       if (target?.endsWith(".md") && existsSync(join(ROOT, target))) found.add(target);
     }
@@ -57,7 +57,7 @@ export function getPagePath(document: string): string {
  */
 export function sidebar(): DefaultTheme.SidebarItem[] {
   const sections: { text: string; items: DefaultTheme.SidebarItem[] }[] = [];
-  for (const token of tokensOf(INDEX)) {
+  for (const token of readTokens(INDEX)) {
     if (token.type === "heading" && token.depth === 2) {
       sections.push({ text: token.text, items: [] });
     }

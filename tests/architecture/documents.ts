@@ -77,7 +77,7 @@ function exists(path: string, paths: ReadonlySet<string>): boolean {
  * Returns the directories against which an abbreviated path is resolved: the ancestors of a
  * previously mentioned path, and their `src`.
  */
-function baseDirsOf(path: string): string[] {
+function listBaseDirs(path: string): string[] {
   const dirs = [path.replace(/\/$/, "")];
   while (dirs.at(-1)!.includes("/")) dirs.push(dirname(dirs.at(-1)!));
   return dirs.flatMap((dir) => [dir, join(dir, "src")]);
@@ -102,7 +102,7 @@ export function missingPaths(document: string, text: string, paths: ReadonlySet<
       if (found === undefined) {
         missing.push(word);
       } else {
-        for (const dir of baseDirsOf(found)) dirs.add(dir);
+        for (const dir of listBaseDirs(found)) dirs.add(dir);
       }
     }
     const inCodeBlocks = programs.filter(

@@ -62,7 +62,7 @@ interface Edge {
  * `src/request/call.ts`, there is an edge from `http` to `request` within `src`. Type imports
  * count, too, since readers must know the other file to understand this one.
  */
-function edgesOf({ path, workspace, text }: Source): Edge[] {
+function listEdges({ path, workspace, text }: Source): Edge[] {
   const name = WORKSPACES.find(({ directory }) => directory === workspace)?.manifest.name;
   return imports(text).flatMap((specifier) => {
     const isInternal = specifier.startsWith(`${name}/`);
@@ -103,7 +103,7 @@ function cycleAt(start: string, edges: readonly Edge[]): Edge[] | undefined {
 
 test("no workspace has import cycles between directories", () => {
   const cycles = new Set<string>();
-  for (const edges of Map.groupBy(shipped().flatMap(edgesOf), ({ within }) => within).values()) {
+  for (const edges of Map.groupBy(shipped().flatMap(listEdges), ({ within }) => within).values()) {
     // One edge per pair is enough. Cycles between files of the same directory are allowed, because
     // these may belong together.
     const pairs = [...new Map(edges.map((edge) => [`${edge.from} ${edge.to}`, edge])).values()];
@@ -128,7 +128,7 @@ function layerViolations(workspace: string, layers: readonly string[][]): string
   );
   return shipped()
     .filter((source) => source.workspace === workspace)
-    .flatMap(edgesOf)
+    .flatMap(listEdges)
     .filter((edge) => edge.within === `${workspace}/src`)
     .filter(({ from, to }) => !(layerIndex.get(from)! < layerIndex.get(to)!))
     .map(({ example }) => example);
@@ -143,7 +143,7 @@ test("each layer of flotillad imports only lower layers, and only what their ind
   const src = "cluster/flotillad/src";
   const deepImports = shipped()
     .filter(({ workspace }) => workspace === "cluster/flotillad")
-    .flatMap(edgesOf)
+    .flatMap(listEdges)
     .filter(
       ({ within, to, example }) =>
         within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`),

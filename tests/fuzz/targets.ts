@@ -97,7 +97,7 @@ function writeFile(directory: string, name: string, content: string | Buffer): s
 }
 
 /** Returns the `write` of a target that reads one text file. */
-const writeOneOf =
+const createTextFileWriter =
   (name: string, texts: readonly string[]) => (directory: string, random: Random | undefined) =>
     writeFile(
       directory,
@@ -242,7 +242,7 @@ export const TARGETS: Record<string, Target> = {
   "cluster files": {
     inputs: ["up --config", "doctor --config"],
     runs: 100,
-    write: writeOneOf(
+    write: createTextFileWriter(
       "cluster.yaml",
       readAll("examples/clusters/*.yaml", "examples/clusters/*/cluster.yaml").flatMap((text) => [
         seeds.KIND_CLUSTER,
@@ -261,7 +261,7 @@ export const TARGETS: Record<string, Target> = {
   "cluster states": {
     inputs: ["--state-dir"],
     runs: 30,
-    write: writeOneOf("cluster.json", [
+    write: createTextFileWriter("cluster.json", [
       JSON.stringify({
         format: STATE_FORMAT,
         spec: SPEC,
@@ -281,7 +281,7 @@ export const TARGETS: Record<string, Target> = {
   manifests: {
     inputs: ["check <path>"],
     runs: 100,
-    write: writeOneOf(
+    write: createTextFileWriter(
       "app.yaml",
       readAll("examples/{check/repaired,databases/*,dockercoins}/*.yaml")
         .filter((text) => /^kind: (Deployment|StatefulSet)$/m.test(text))
@@ -304,14 +304,14 @@ export const TARGETS: Record<string, Target> = {
   "check files": {
     inputs: ["check --config"],
     runs: 30,
-    write: writeOneOf("check.yaml", [seeds.CHECK_CONFIG]),
+    write: createTextFileWriter("check.yaml", [seeds.CHECK_CONFIG]),
     read: (path) => readConfig({ name: path, text: readUserText(path) }, []),
   },
 
   experiments: {
     inputs: ["chaos run <files>", "chaos explore <file>"],
     runs: 50,
-    write: writeOneOf("experiment.yaml", EXPERIMENTS),
+    write: createTextFileWriter("experiment.yaml", EXPERIMENTS),
     async read(path) {
       workloadFiles(path);
       const text = readUserText(path);
@@ -324,7 +324,7 @@ export const TARGETS: Record<string, Target> = {
   reports: {
     inputs: ["chaos compare <a>", "chaos compare <b>", "chaos report --report"],
     runs: 50,
-    write: writeOneOf("report.json", [seeds.REPORT]),
+    write: createTextFileWriter("report.json", [seeds.REPORT]),
     read(path) {
       const reports = readReports(dirname(path), () => {});
       listReports(reports);
@@ -366,7 +366,7 @@ export const TARGETS: Record<string, Target> = {
   "kubeadm configurations": {
     inputs: ["init --config"],
     runs: 30,
-    write: writeOneOf("kubeadm.yaml", [
+    write: createTextFileWriter("kubeadm.yaml", [
       formatInitDefaults({ name: "a", address: "10.0.0.1", podSubnet: "a", serviceSubnet: "b" }),
     ]),
     read: (path) => toInitFlags(readUserText(path), path),
@@ -375,7 +375,7 @@ export const TARGETS: Record<string, Target> = {
   "kubeconfigs of clients": {
     inputs: ["federation join --cluster-kubeconfig", "federation unjoin --cluster-kubeconfig"],
     runs: 50,
-    write: writeOneOf("kubeconfig", [seeds.KUBECONFIG]),
+    write: createTextFileWriter("kubeconfig", [seeds.KUBECONFIG]),
     async read(path) {
       const onBug = (error: Error) => {
         throw error;
@@ -393,7 +393,7 @@ export const TARGETS: Record<string, Target> = {
   "kubeconfigs of users": {
     inputs: ["--kubeconfig"],
     runs: 30,
-    write: writeOneOf("kubeconfig", [seeds.KUBECONFIG]),
+    write: createTextFileWriter("kubeconfig", [seeds.KUBECONFIG]),
     async read(path) {
       const deps = { clock: systemClock, printErr() {} };
       const cluster = { name: "a", stateDir: `${path}.state`, kubeconfigFiles: [path] };
@@ -409,7 +409,7 @@ export const TARGETS: Record<string, Target> = {
   "registry settings": {
     inputs: [],
     runs: 40,
-    write: writeOneOf("registries.yaml", [seeds.REGISTRIES]),
+    write: createTextFileWriter("registries.yaml", [seeds.REGISTRIES]),
     read(path) {
       for (const endpoint of getEndpoints("docker.io", readRegistries(path), undefined)) {
         repositoryAt(endpoint, "library/nginx");
@@ -420,7 +420,7 @@ export const TARGETS: Record<string, Target> = {
   "Docker's settings": {
     inputs: [],
     runs: 30,
-    write: writeOneOf("config.json", [seeds.DOCKER_CONFIG]),
+    write: createTextFileWriter("config.json", [seeds.DOCKER_CONFIG]),
     async read(path) {
       await dockerCredentials(path, "nginx");
       dockerEndpoint({ home: "", dockerConfig: dirname(path) });
@@ -471,7 +471,7 @@ export const TARGETS: Record<string, Target> = {
   "snapshot descriptions": {
     inputs: ["up --from"],
     runs: 30,
-    write: writeOneOf("export.json", [seeds.SNAPSHOT_DESCRIPTION]),
+    write: createTextFileWriter("export.json", [seeds.SNAPSHOT_DESCRIPTION]),
     read: (path) => parseClusterFile(parseExportFile(readUserText(path)).cluster, "/"),
   },
 

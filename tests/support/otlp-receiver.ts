@@ -58,7 +58,7 @@ export class OtlpReceiver {
 
 function decodeRequest(request: Buffer): ReceivedSpan[] {
   return fields(request, 1).flatMap((resourceSpans) => {
-    const service = attributesOf(field(resourceSpans, 1), 1)["service.name"] ?? "";
+    const service = decodeAttributes(field(resourceSpans, 1), 1)["service.name"] ?? "";
     return fields(resourceSpans, 2)
       .flatMap((scopeSpans) => fields(scopeSpans, 2))
       .map((span) => ({
@@ -67,12 +67,12 @@ function decodeRequest(request: Buffer): ReceivedSpan[] {
         traceId: field(span, 1).toString("hex"),
         spanId: field(span, 2).toString("hex"),
         parentId: field(span, 4).toString("hex"),
-        attributes: attributesOf(span, 9),
+        attributes: decodeAttributes(span, 9),
       }));
   });
 }
 
-function attributesOf(message: Buffer, number: number): Record<string, string> {
+function decodeAttributes(message: Buffer, number: number): Record<string, string> {
   const textOf = (value: Buffer) => (fields(value, 3)[0] ?? field(value, 1)).toString();
   return Object.fromEntries(
     fields(message, number).map((pair) => [field(pair, 1).toString(), textOf(field(pair, 2))]),

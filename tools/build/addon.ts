@@ -10,7 +10,7 @@ import { type Notice, packageNotice } from "./notices.ts";
 
 const ARCHITECTURES = ["x64", "arm64"];
 
-const packageOf = (architecture: string) => `@koromix/koffi-linux-${architecture}`;
+const getPackageName = (architecture: string) => `@koromix/koffi-linux-${architecture}`;
 const pathInPackage = (architecture: string) => `linux_${architecture}/koffi.node`;
 /** packages/linux/src/syscalls.ts loads the addon by this name. */
 const fileName = (architecture: string) => `koffi-linux-${architecture}.node`;
@@ -24,7 +24,7 @@ const isInstalled = (architecture: string) =>
 export function copyHostAddon(directory: string): void {
   for (const architecture of ARCHITECTURES.filter(isInstalled)) {
     const addon = readFileSync(
-      join(ROOT, "node_modules", packageOf(architecture), pathInPackage(architecture)),
+      join(ROOT, "node_modules", getPackageName(architecture), pathInPackage(architecture)),
     );
     writeIfChanged(join(directory, fileName(architecture)), addon);
   }
@@ -39,7 +39,7 @@ export function downloadOtherAddons(directory: string): void {
   for (const architecture of ARCHITECTURES.filter((each) => !isInstalled(each))) {
     writeIfChanged(
       join(directory, fileName(architecture)),
-      downloadFromPackage(packageOf(architecture), pathInPackage(architecture)),
+      downloadFromPackage(getPackageName(architecture), pathInPackage(architecture)),
     );
   }
 }

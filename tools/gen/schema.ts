@@ -72,11 +72,11 @@ function parse(text: string): Package {
 }
 
 /** Parses a type. For example, "[]Container" in core/v1 is a list ("[]") of core/v1.Container. */
-function typeOf(text: string, current: string): FieldType {
-  if (text.startsWith("*")) return { ...typeOf(text.slice(1), current), pointer: true };
-  if (text.startsWith("[]")) return { ...typeOf(text.slice(2), current), container: "[]" };
+function parseType(text: string, current: string): FieldType {
+  if (text.startsWith("*")) return { ...parseType(text.slice(1), current), pointer: true };
+  if (text.startsWith("[]")) return { ...parseType(text.slice(2), current), container: "[]" };
   if (text.startsWith("map ")) {
-    const { type, container = "", ...value } = typeOf(text.slice("map ".length), current);
+    const { type, container = "", ...value } = parseType(text.slice("map ".length), current);
     return { ...value, type: container + type, container: "{}" };
   }
   if (text === "types.UID") return { type: "string", alias: text };
@@ -89,7 +89,7 @@ function typeOf(text: string, current: string): FieldType {
   if (base === undefined) throw new Error(`${current}: unknown type ${text}`);
   if (base.startsWith('"')) return { type: "string", alias: full };
   return {
-    ...typeOf(base.replace("message ", ""), owner),
+    ...parseType(base.replace("message ", ""), owner),
     alias: full,
     message: base.startsWith("message "),
   };
@@ -102,7 +102,7 @@ function compileField(line: string, current: string): unknown[] {
   const groups = FIELD.exec(line)?.groups;
   if (!groups) throw new Error(`${current}: invalid field: ${line}`);
   const { json = "", optional, type: text = "", number = "0", marks = "" } = groups;
-  const { type, container = "", alias, pointer, message } = typeOf(text, current);
+  const { type, container = "", alias, pointer, message } = parseType(text, current);
 
   const mark = (name: string) => new RegExp(` ${name}=([^( ]*)(?:\\((\\S+)\\))?`).exec(marks) ?? [];
   const [, patch, patchKey] = mark("patch");

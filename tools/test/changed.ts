@@ -42,7 +42,7 @@ function resolveImport(importer: string, specifier: string): string | undefined 
  * Returns the files that a file imports. Type-only imports are ignored, because they don't exist at
  * run time.
  */
-function importsOf(path: string): string[] {
+function listImports(path: string): string[] {
   const text = readText(path).replace(/^(import|export) type [^;]*;/gm, "");
   return (text.match(/(?<=(?:from|import)\s*\(?\s*["'])[^"']+(?=["'])/g) ?? [])
     .flatMap((specifier) => resolveImport(path, specifier) ?? [])
@@ -74,7 +74,7 @@ export function findAffectedTests(tests: string[], changed: string[]): string[] 
   const importers = new Map<string, string[]>();
   const visited = new Set(tests);
   for (const path of visited) {
-    for (const imported of importsOf(path)) {
+    for (const imported of listImports(path)) {
       visited.add(imported);
       importers.set(imported, [...(importers.get(imported) ?? []), path]);
     }

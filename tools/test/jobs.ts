@@ -128,7 +128,7 @@ const LARGE = [
 const NO_CLUSTER =
   /^tests\/(e2e\/cluster\/etcd-|e2e\/drills\/s|(e2e\/(browsers|envtest|getting-started)|packaging\/(image|packages))\/smoke)/;
 
-function timeoutOf(file: string): number {
+function getTimeoutSeconds(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
   if (MANY_DRILLS.test(file)) return TIMEOUTS_SECONDS.drills;
   if (REPEATED.test(file)) {
@@ -150,7 +150,7 @@ export function planJobs(stage: string, files: string[], failFast: boolean): Job
     return sorted.map((file) => ({
       stage,
       files: [file],
-      timeoutSeconds: timeoutOf(file),
+      timeoutSeconds: getTimeoutSeconds(file),
       kind: NO_CLUSTER.test(file) ? "default" : "cluster",
     }));
   }

@@ -96,7 +96,7 @@ export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGene
     } else if (event.type === "test:dequeue" && event.data.nesting === 1) {
       yield toLine({ file, started: event.data.name });
     } else if (event.type === "test:pass" || event.type === "test:fail") {
-      yield toLine({ file, ...resultOf(event) });
+      yield toLine({ file, ...toResult(event) });
     }
   }
   await sleep(REAP_DELAY_MS);
@@ -108,7 +108,7 @@ export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGene
   yield toLine({ file, loadCpuSeconds: endSeconds });
 }
 
-function resultOf(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>): Result {
+function toResult(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>): Result {
   const { file, name, nesting, skip, details } = event.data;
   const failure = event.type === "test:fail" ? event.data.details.error : undefined;
   const result: Result = {};

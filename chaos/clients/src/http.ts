@@ -47,7 +47,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
           : error;
       });
       const { status } = response;
-      const text = await textOf(response.body);
+      const text = await readText(response.body);
 
       if (hasResult && status === template.emptyStatus) {
         return { value: model === "set" ? [] : null };
@@ -62,7 +62,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
   };
 };
 
-async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;
   for await (const chunk of body) {

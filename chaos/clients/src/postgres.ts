@@ -61,13 +61,13 @@ export const connectPostgres: Connect<PostgresConfig> = async (
 
   return {
     async execute(invocation) {
-      const [text, ...values] = statementOf(
+      const [text, ...values] = buildStatement(
         invocation,
         model,
         singlePrimary ? `RETURNING value, ${PRIMARY}` : "RETURNING value",
       );
       try {
-        return resultOf(
+        return toResult(
           invocation,
           model,
           (await client.query<Row>(text, [invocation.key, ...values])).rows,
@@ -75,7 +75,7 @@ export const connectPostgres: Connect<PostgresConfig> = async (
       } catch (error) {
         // The replica has not even received the table.
         if (replica && error instanceof DatabaseError && error.code === UNDEFINED_TABLE) {
-          return resultOf(invocation, model, []);
+          return toResult(invocation, model, []);
         }
         throw error instanceof DatabaseError && ROLLED_BACK.test(error.code ?? "")
           ? new RejectedError(error.message, { cause: error })
@@ -86,7 +86,7 @@ export const connectPostgres: Connect<PostgresConfig> = async (
 };
 
 /** Returns the SQL, and its parameters after the key. */
-function statementOf(
+function buildStatement(
   invocation: Invocation,
   model: ModelName,
   returning: string,
@@ -121,7 +121,7 @@ function statementOf(
   }
 }
 
-function resultOf({ f }: Invocation, model: ModelName, rows: readonly Row[]): Result {
+function toResult({ f }: Invocation, model: ModelName, rows: readonly Row[]): Result {
   const [row] = rows;
   if (f === "read" && hasElements(model)) {
     return { value: rows.map(({ value }) => toInteger(value)) };

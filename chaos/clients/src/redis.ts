@@ -88,11 +88,11 @@ export const connectRedis: Connect<RedisConfig> = async (
       const isWrite = invocation.f !== "read";
       const { reply, term } = await send(
         redis,
-        commandOf(invocation, model),
+        buildCommand(invocation, model),
         singlePrimary && isWrite,
       );
       if (waitForReplicas && isWrite) await redis.wait(waitForReplicas, 0);
-      return { ...resultOf(invocation, reply), node, term };
+      return { ...toResult(invocation, reply), node, term };
     },
   };
 };
@@ -157,7 +157,7 @@ async function requireAgreement(
 
 type Command = [name: string, ...args: string[]];
 
-function commandOf(invocation: Invocation, model: ModelName): Command {
+function buildCommand(invocation: Invocation, model: ModelName): Command {
   const { f, key } = invocation;
   const { written, expected } = getOperands(invocation);
   switch (f) {
@@ -207,7 +207,7 @@ async function send(
   }
 }
 
-function resultOf({ f }: Invocation, reply: unknown): Result {
+function toResult({ f }: Invocation, reply: unknown): Result {
   if (f === "cas") return { isMismatch: reply === 0 };
   if (f !== "read" && f !== "dequeue") return {};
   return { value: Array.isArray(reply) ? reply.map(toInteger) : toIntegerOrNull(reply) };

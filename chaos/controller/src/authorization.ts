@@ -27,7 +27,7 @@ const NAME = "authorization.chaos-mesh.org";
  */
 const MAX_PERMISSIONS = 20;
 
-const propertiesOf = (schema: JsonSchema | undefined) =>
+const getProperties = (schema: JsonSchema | undefined) =>
   (schema?.["properties"] ?? {}) as Record<string, JsonSchema>;
 
 /**
@@ -46,23 +46,25 @@ const permission = (
  * Returns CEL for the namespaces in which a selector finds pods. It must agree with `getNamespaces`
  * in chaos/experiment/src/kinds/selector.ts.
  */
-const namespacesOf = (selector: string): string =>
+const buildNamespacesExpression = (selector: string): string =>
   `(has(${selector}.pods) && size(${selector}.pods) > 0 ? ${selector}.pods.map(name, name)` +
   ` : has(${selector}.namespaces) && size(${selector}.namespaces) > 0 ? ${selector}.namespaces : [request.namespace])`;
 
 /** CEL for the specs of all faults of one kind in the object. */
-const specsOf = ({ name, field }: FaultKind<unknown>): string =>
+const buildSpecsExpression = ({ name, field }: FaultKind<unknown>): string =>
   `(request.kind.kind == '${name}' ? [object.spec] : variables.holders.filter(h, has(h.${field})).map(h, h.${field}))`;
 
 /** CEL for the permissions that the faults of one kind need. */
-function permissionsOf(kind: FaultKind<unknown>): string {
-  const { selector, target } = propertiesOf(kind.schema);
-  const namespaces = selector ? [namespacesOf("spec.selector")] : ["['']"];
-  if (propertiesOf(target)["selector"]) {
-    namespaces.push(`(has(spec.target) ? ${namespacesOf("spec.target.selector")} : [])`);
+function buildPermissionsExpression(kind: FaultKind<unknown>): string {
+  const { selector, target } = getProperties(kind.schema);
+  const namespaces = selector ? [buildNamespacesExpression("spec.selector")] : ["['']"];
+  if (getProperties(target)["selector"]) {
+    namespaces.push(
+      `(has(spec.target) ? ${buildNamespacesExpression("spec.target.selector")} : [])`,
+    );
   }
   const create = permission("create", GROUP, kind.name.toLowerCase(), "targetNamespace");
-  return `${specsOf(kind)}.map(spec, ${namespaces.join(" + ")}).flatten().distinct().map(targetNamespace, ${create})`;
+  return `${buildSpecsExpression(kind)}.map(spec, ${namespaces.join(" + ")}).flatten().distinct().map(targetNamespace, ${create})`;
 }
 
 const getSecret = permission(
@@ -72,7 +74,7 @@ const getSecret = permission(
   "spec.tls.secretNamespace",
   "spec.tls.secretName",
 );
-const withSecrets = FAULT_KINDS.filter(({ schema }) => propertiesOf(schema)["tls"]);
+const withSecrets = FAULT_KINDS.filter(({ schema }) => getProperties(schema)["tls"]);
 const clusterWide = (resource: string, verb = "create") =>
   `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
 
@@ -84,8 +86,8 @@ const VARIABLES: Record<string, string> = {
   holders:
     "variables.steps + variables.steps.filter(step, has(step.schedule)).map(step, step.schedule)" +
     " + (request.kind.kind == 'Schedule' ? [object.spec] : [])",
-  forFaults: FAULT_KINDS.map(permissionsOf).join(" + "),
-  forSecrets: `(${withSecrets.map(specsOf).join(" + ")}).filter(spec, has(spec.tls)).map(spec, ${getSecret}).distinct()`,
+  forFaults: FAULT_KINDS.map(buildPermissionsExpression).join(" + "),
+  forSecrets: `(${withSecrets.map(buildSpecsExpression).join(" + ")}).filter(spec, has(spec.tls)).map(spec, ${getSecret}).distinct()`,
   forTasks: `variables.steps.exists(step, has(step.task)) ? [${permission("create", "", "pods", "request.namespace")}] : []`,
   // Cluster-wide permissions cover any number of namespaces.
   needed:
@@ -94,7 +96,7 @@ const VARIABLES: Record<string, string> = {
     " : variables.forFaults)",
 };
 
-function validationOf(index: number) {
+function buildValidation(index: number) {
   const [verb, group, resource, namespace, name] = [0, 1, 2, 3, 4].map(
     (part) => `variables.needed[${index}][${part}]`,
   );
@@ -142,7 +144,7 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
         reason: "Forbidden",
         message: `the object needs more than ${MAX_PERMISSIONS} separate permissions; split it, or get cluster-wide ones for ${GROUP}`,
       },
-      ...Array.from({ length: MAX_PERMISSIONS }, (_, index) => validationOf(index)),
+      ...Array.from({ length: MAX_PERMISSIONS }, (_, index) => buildValidation(index)),
     ],
   },
 };

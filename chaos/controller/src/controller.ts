@@ -178,7 +178,7 @@ export class FaultController {
       if (found.injections.length === 0) {
         events.event(object, "Warning", "Failed", `Failed to select targets: ${found.skipReason}`);
       } else {
-        before = recordsOf(found.injections);
+        before = buildRecords(found.injections);
         // Persist the selection before injecting. Otherwise a failed write would lead to a
         // different selection.
         await write(before);
@@ -415,7 +415,7 @@ export class FaultController {
   }
 }
 
-function recordsOf(injections: readonly Injection[]): TargetRecord[] {
+function buildRecords(injections: readonly Injection[]): TargetRecord[] {
   const peers = new Set(injections.flatMap(({ peers = [] }) => peers));
   return [
     ...injections.map(({ id }) => newRecord(id)),

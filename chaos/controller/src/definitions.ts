@@ -44,7 +44,7 @@ function withoutRoles(source: JsonSchema): JsonSchema {
   };
 }
 
-function definitionOf(
+function buildDefinition(
   { group, version, kind, resource }: ResourceType<unknown>,
   spec: JsonSchema,
   options: DefinitionOptions = {},
@@ -108,7 +108,7 @@ const faults = FAULT_KINDS.map(({ name, schema }) => {
     properties: { ...properties, duration },
     "x-kubernetes-validations": rules,
   };
-  return definitionOf(chaosType(name), spec, { columns });
+  return buildDefinition(chaosType(name), spec, { columns });
 });
 
 const NODE = object(
@@ -126,8 +126,8 @@ const NODE = object(
 /** The CustomResourceDefinitions of all kinds, with the names and columns of Chaos Mesh. */
 export const DEFINITIONS: readonly CustomResourceDefinition[] = [
   ...faults,
-  definitionOf(Schedules, SCHEDULE),
-  definitionOf(StatusChecks, STATUS_CHECK, { hasStatus: true }),
-  definitionOf(Workflows, WORKFLOW, { hasStatus: true, shortNames: ["wf"] }),
-  definitionOf(WorkflowNodes, NODE, { hasStatus: true, shortNames: ["wfn"] }),
+  buildDefinition(Schedules, SCHEDULE),
+  buildDefinition(StatusChecks, STATUS_CHECK, { hasStatus: true }),
+  buildDefinition(Workflows, WORKFLOW, { hasStatus: true, shortNames: ["wf"] }),
+  buildDefinition(WorkflowNodes, NODE, { hasStatus: true, shortNames: ["wfn"] }),
 ];

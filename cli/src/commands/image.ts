@@ -53,7 +53,7 @@ export function imageCommands(program: Command, context: Context): void {
     )
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
-        const endpoint = await dockerEndpointOf(control);
+        const endpoint = await findDockerEndpoint(control);
         if (endpoint) {
           process.exitCode = await docker(context.hostEnv, endpoint, "pull", name);
         } else {
@@ -119,7 +119,7 @@ export function imageCommands(program: Command, context: Context): void {
 }
 
 async function load(context: Context, control: Control, path: string): Promise<void> {
-  const endpoint = await dockerEndpointOf(control);
+  const endpoint = await findDockerEndpoint(control);
   if (endpoint) {
     process.exitCode = await docker(context.hostEnv, endpoint, "load", "-i", path);
     return;
@@ -168,7 +168,7 @@ function docker(hostEnv: Context["hostEnv"], endpoint: string, ...args: string[]
 }
 
 /** Resolves to the endpoint of the Docker engine that runs the cluster's pods, if one does. */
-async function dockerEndpointOf(control: Control): Promise<string | undefined> {
+async function findDockerEndpoint(control: Control): Promise<string | undefined> {
   const { config } = await control.call(ControlService.status, {});
   return config?.runtime === "docker" ? config.dockerEndpoint : undefined;
 }

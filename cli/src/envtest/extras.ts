@@ -85,11 +85,11 @@ export function planExtras(
 ): Plan {
   const files = new Map<string, string>();
   const tokens = server["token-auth-file"] ? [deps.readFile(server["token-auth-file"])] : [];
-  const components = componentsOf(extras, server).map(({ name, user, group = "", flags }) => {
+  const components = listComponents(extras, server).map(({ name, user, group = "", flags }) => {
     const token = uuid(deps.random);
     tokens.push(`${token},${user},,${group}`);
     const kubeconfig = join(directory, `${name}.conf`);
-    files.set(kubeconfig, kubeconfigOf(server, token));
+    files.set(kubeconfig, buildKubeconfig(server, token));
     return { name, flags: [`--kubeconfig=${kubeconfig}`, ...flags] };
   });
   const tokenFile = join(directory, "tokens.csv");
@@ -108,7 +108,7 @@ export function planExtras(
  * Returns the extra components, with their users and flags. The users are those of a kubeadm
  * cluster, so that the webhooks under test see the names that they see in production.
  */
-function componentsOf(
+function listComponents(
   { controllers, nodes }: Extras,
   server: ServerFlags,
 ): { name: string; user: string; group?: string; flags: string[] }[] {
@@ -146,7 +146,7 @@ function componentsOf(
  * doesn't write its CA to disk either. The components only start once their parent process listens
  * on this address.
  */
-function kubeconfigOf(server: ServerFlags, token: string): string {
+function buildKubeconfig(server: ServerFlags, token: string): string {
   const host = ["0.0.0.0", "::"].includes(server["bind-address"])
     ? "127.0.0.1"
     : server["bind-address"];

@@ -37,16 +37,16 @@ const withOwner = <T extends KubeObject>(object: T): T => ({
   metadata: { ...object.metadata, labels: { [OWNER.label]: OWNER.value } },
 });
 
-const accountOf = (name: string): string => `karmada-${name}`;
-const roleOf = (name: string): string => `karmada-controller-manager:${accountOf(name)}`;
+const getAccountName = (name: string): string => `karmada-${name}`;
+const getRoleName = (name: string): string => `karmada-controller-manager:${getAccountName(name)}`;
 
 /**
  * Returns the objects that give the federation full access to a member cluster. The names match
  * Karmada's.
  */
 function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
-  const account = accountOf(name);
-  const role = roleOf(name);
+  const account = getAccountName(name);
+  const role = getRoleName(name);
   const namespace = CREDENTIALS_NAMESPACE;
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role };
 
@@ -134,7 +134,7 @@ async function deleteOwned<T extends KubeObject>(
 /**
  * Returns a cluster's externally reachable address. A kubeconfig often has only a loopback address.
  */
-async function addressOf(member: ApiClient, server: string): Promise<string> {
+async function findExternalAddress(member: ApiClient, server: string): Promise<string> {
   if (!/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(server)) return server;
   const info = await member
     .get(ConfigMaps, "cluster-info", { namespace: "kube-public" })
@@ -176,7 +176,7 @@ export async function join(
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
 
-  const apiEndpoint = await addressOf(member.api, member.server);
+  const apiEndpoint = await findExternalAddress(member.api, member.server);
   const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
   await rejectForeign(federation, Secrets, secretRef);
   for (const [type, { metadata }] of accessObjects(name)) {
@@ -187,13 +187,13 @@ export async function join(
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
   const access = await waitFor(clock, POLLING, async () => {
     const secret = await member.api
-      .get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE })
+      .get(Secrets, getAccountName(name), { namespace: CREDENTIALS_NAMESPACE })
       .catch(ignoreNotFound);
     return secret?.data?.["token"] ? secret.data : undefined;
   });
   if (!access) {
     throw new Error(
-      `the cluster created no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; is its controller manager running?`,
+      `the cluster created no token for ${CREDENTIALS_NAMESPACE}/${getAccountName(name)}; is its controller manager running?`,
     );
   }
 

@@ -35,7 +35,7 @@ const LEAF_KEYS = [
 ].map((name) => `${name}.key`);
 
 /** Returns the matching certificate or key file of a key pair. */
-const pairedFileOf = (file: string): string =>
+const getPairedFile = (file: string): string =>
   file === "sa.key"
     ? "sa.pub"
     : file.replace(/\.\w+$/, (extension) => (extension === ".key" ? ".crt" : ".key"));
@@ -50,7 +50,7 @@ export function foreignKeyChecks(
   { downloadsCAs }: { downloadsCAs: boolean },
 ): Check[] {
   const replaced = SHARED_FILES.filter(
-    (file) => downloadsCAs || !existsSync(join(PKI, pairedFileOf(file))),
+    (file) => downloadsCAs || !existsSync(join(PKI, getPairedFile(file))),
   );
   return [
     ...CONTROL_PLANE_KUBECONFIGS.map((name) => join(host.kubernetes, name)),

@@ -42,7 +42,7 @@ export async function discover(
   checkHashes(discovery.hashes);
   const read = (tls: ClientConfig["tls"]) => clusterInfo(deps, discovery, tls);
   const first = verified(await read({ insecureSkipVerify: true }), discovery.token);
-  const found = clusterOf(first);
+  const found = parseCluster(first);
   if (discovery.hashes.length === 0) return found;
   const hash = caCertHash(found.ca);
   if (!discovery.hashes.some((known) => known.toLowerCase() === hash)) {
@@ -124,7 +124,7 @@ function verified({ data }: ConfigMap, token: BootstrapToken): string {
   );
 }
 
-function clusterOf(kubeconfig: string): DiscoveredCluster {
+function parseCluster(kubeconfig: string): DiscoveredCluster {
   const cluster = parse(kubeconfig)?.clusters?.[0]?.cluster;
   const ca = Buffer.from(cluster?.["certificate-authority-data"] ?? "", "base64").toString("utf8");
   if (!cluster?.server || !ca) throw new Error(`malformed kubeconfig in the ${NAME} ConfigMap`);

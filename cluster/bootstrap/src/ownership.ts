@@ -69,7 +69,7 @@ export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[]
   ];
 }
 
-const entriesOf = (directory: string): string[] =>
+const listEntryPaths = (directory: string): string[] =>
   (unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(directory)) ?? []).map((name) =>
     join(directory, name),
   );
@@ -78,7 +78,7 @@ const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: fals
 
 /** Lists the paths that exist, and their directory entries. */
 export const existingAt = (paths: readonly string[]): string[] =>
-  paths.filter(exists).flatMap((path) => [path, ...entriesOf(path)]);
+  paths.filter(exists).flatMap((path) => [path, ...listEntryPaths(path)]);
 
 /**
  * Returns what may be deleted recursively. A directory that existed before stays, and so does
@@ -88,7 +88,7 @@ export function ownedPaths({ paths, foreign }: Pick<Ownership, "paths" | "foreig
   const kept = new Set(foreign);
   const owned = paths
     .filter(exists)
-    .flatMap((path) => [path, ...entriesOf(path)].filter((each) => !kept.has(each)));
+    .flatMap((path) => [path, ...listEntryPaths(path)].filter((each) => !kept.has(each)));
   const all = new Set(owned);
   return [...all].filter((path) => !all.has(dirname(path)));
 }

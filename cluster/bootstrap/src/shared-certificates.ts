@@ -40,7 +40,7 @@ export function decrypt(data: Buffer, key: Buffer): Buffer {
   return Buffer.concat([cipher.update(data.subarray(NONCE_BYTES, end)), cipher.final()]);
 }
 
-const keyOf = (file: string): string => file.replaceAll("/", "-");
+const toSecretKey = (file: string): string => file.replaceAll("/", "-");
 
 /**
  * Uploads the shared control plane certificates, encrypted. They are deleted after two hours, along
@@ -57,7 +57,7 @@ export async function uploadCertificates(
   terminal.print(`[upload-certs] Using certificate key:\n${certificateKey}`);
   const key = Buffer.from(certificateKey, "hex");
   const encrypted = SHARED_FILES.map((file) => [
-    keyOf(file),
+    toSecretKey(file),
     encrypt(readFileSync(join(PKI, file)), key, random).toString("base64"),
   ]);
   const ownerReferences = [ownerRefTo(await createOwner(client, clock, random))];
@@ -115,7 +115,7 @@ export async function downloadCertificates(
 
   const key = Buffer.from(certificateKey, "hex");
   const files = SHARED_FILES.map((file) => {
-    const text = data[keyOf(file)];
+    const text = data[toSecretKey(file)];
     if (!text) {
       throw new Error(
         `the Secret does not include the required certificate or key - name: ${file}, path: ${join(PKI, file)}`,

@@ -102,7 +102,7 @@ export async function runDoctor(
   const { code, signal, stdout, stderr } = await capture(argv, options);
   if (stdout.length > 0) return { report: stdout.toString(), hasErrors: code !== 0 };
   const message =
-    stderr.toString().trim().split("\n").map(messageOf).join("\n") ||
+    stderr.toString().trim().split("\n").map(toUserMessage).join("\n") ||
     `flotillad exited with ${code ?? signal}`;
   throw code === 2 ? new UsageError(message) : new Error(`could not check this host: ${message}`);
 }
@@ -136,7 +136,7 @@ async function removeWith(
     env: daemonEnvironment(hostEnv),
   });
   const [log, [code, signal]] = await Promise.all([text(child.stderr), once(child, "close")]);
-  const messages = log.split("\n").filter(Boolean).map(messageOf);
+  const messages = log.split("\n").filter(Boolean).map(toUserMessage);
   if (code === 0) return messages;
   throw new Error(
     `could not delete the cluster: ${messages.join("\n") || `flotillad exited with ${code ?? signal}`}`,
@@ -162,7 +162,7 @@ export function removeAfterExit(settings: Settings, hostEnv: HostEnvironment): (
 }
 
 /** Turns a line of flotillad's log into a message for the user. */
-function messageOf(line: string): string {
+function toUserMessage(line: string): string {
   try {
     const { level, msg, error, labels } = JSON.parse(line);
     if (level === "error" && error?.message) return error.message;
@@ -206,7 +206,7 @@ async function startDaemon(
     .trim()
     .split("\n")
     .slice(-3)
-    .map(messageOf)
+    .map(toUserMessage)
     .join("\n");
   throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);
 }

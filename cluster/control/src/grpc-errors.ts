@@ -15,13 +15,13 @@ const MAX_STACK_CHARS = 2000;
  */
 export function toGrpc(error: unknown): RpcError {
   const bug = findBug(error);
-  if (!bug) return new RpcError(codeOf(error), errorMessage(error));
+  if (!bug) return new RpcError(toStatusCode(error), errorMessage(error));
 
   const stack = String(bug.stack).slice(0, MAX_STACK_CHARS).toWellFormed();
   return new RpcError(Code.INTERNAL, BUG_MESSAGE, { [STACK_METADATA_KEY]: encodeURI(stack) });
 }
 
-function codeOf(error: unknown): Code {
+function toStatusCode(error: unknown): Code {
   if (error instanceof SpecError) return Code.INVALID_ARGUMENT;
   if (error instanceof HostAccessError) return Code.PERMISSION_DENIED;
   if (error instanceof HealedFaultError || error instanceof DataLossError) return Code.ABORTED;

@@ -80,7 +80,7 @@ export function linesUntil(text: string, until: number, count: number): LogLine[
   const first = Math.max(0, from - count);
   return lines
     .slice(first, from)
-    .map((line, i) => ({ at: timeAt(lines, first + i), text: textOf(line) }));
+    .map((line, i) => ({ at: timeAt(lines, first + i), text: formatLine(line) }));
 }
 
 /** The time of a line, or of the last one before it that has one. */
@@ -94,11 +94,11 @@ function timeAt(lines: readonly string[], index: number): number {
 }
 
 /** Formats a line for display: without timestamps, and with JSON fields as name=value. */
-function textOf(line: string): string {
+function formatLine(line: string): string {
   const plain = stripCriPrefix(line);
-  const entry = fieldsOf(plain);
+  const entry = parseFields(plain);
   // Docker's json-file format
-  if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd());
+  if (typeof entry?.["log"] === "string") return formatLine(entry["log"].trimEnd());
   if (typeof entry?.["msg"] !== "string") return plain;
   const { level, time, component, msg, ...fields } = entry;
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${valueText(value)}`);
@@ -115,7 +115,7 @@ function valueText(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-function fieldsOf(line: string): Record<string, unknown> | undefined {
+function parseFields(line: string): Record<string, unknown> | undefined {
   if (!line.startsWith("{")) return undefined;
   try {
     return JSON.parse(line);

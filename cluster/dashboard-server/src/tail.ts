@@ -28,7 +28,7 @@ export class Tail {
     }
     const length = Math.min(size - this.at, MAX_READ_BYTES);
     if (length <= 0) {
-      if (inodeOf(this.path) !== ino) this.close();
+      if (readInode(this.path) !== ino) this.close();
       return [];
     }
     const bytes = Buffer.alloc(length);
@@ -55,6 +55,6 @@ export class Tail {
   }
 }
 
-function inodeOf(path: string): number | undefined {
+function readInode(path: string): number | undefined {
   return statSync(path, { throwIfNoEntry: false })?.ino;
 }

@@ -38,7 +38,7 @@ export interface TerminalDeps {
 export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSearchParams): void {
   let child: ChildProcess;
   try {
-    const { argv, cwd, env, cleanUp } = commandOf(deps, query);
+    const { argv, cwd, env, cleanUp } = buildShellCommand(deps, query);
     const [executable, ...args] = inTerminal(argv);
     child = spawn(executable!, args, {
       cwd,
@@ -90,7 +90,10 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
  * Returns the command that opens the requested shell: on a node, in a pod or on the host.
  * @throws UsageError if the node doesn't exist or isn't running
  */
-function commandOf({ nodeShell, layout, install }: TerminalDeps, query: URLSearchParams): Command {
+function buildShellCommand(
+  { nodeShell, layout, install }: TerminalDeps,
+  query: URLSearchParams,
+): Command {
   const { homedir } = userInfo();
   const host = hostEnvironment(layout, install);
   const [node, pod, container] = ["node", "pod", "container"].map((name) => query.get(name));

@@ -51,7 +51,7 @@ export class FrameCipher {
   seal(frame: Uint8Array): Uint8Array[] {
     const header = Buffer.from(this.header);
     header.writeBigUInt64BE(BigInt(++this.counter), SESSION_BYTES);
-    const cipher = createCipheriv("aes-256-gcm", this.key, nonceOf(header));
+    const cipher = createCipheriv("aes-256-gcm", this.key, buildNonce(header));
     return [header, cipher.update(frame), cipher.final(), cipher.getAuthTag()];
   }
 
@@ -71,7 +71,7 @@ export class FrameCipher {
     }
 
     const end = datagram.length - TAG_BYTES;
-    const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(
+    const cipher = createDecipheriv("aes-256-gcm", key, buildNonce(datagram)).setAuthTag(
       datagram.subarray(end),
     );
     const frame = cipher.update(datagram.subarray(HEADER_BYTES, end));
@@ -102,5 +102,5 @@ export class FrameCipher {
 }
 
 /** Returns a datagram's nonce, which is four zero bytes followed by its counter. */
-const nonceOf = (header: Buffer): Buffer =>
+const buildNonce = (header: Buffer): Buffer =>
   Buffer.concat([Buffer.alloc(4), header.subarray(SESSION_BYTES, HEADER_BYTES)]);

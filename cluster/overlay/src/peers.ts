@@ -37,7 +37,12 @@ export function getPeer({ spec, status }: Node): Peer | undefined {
   if (!parsed || !host) return undefined;
   const pods = formatCidr(parsed);
   const gateway = beforeFirst(pods, "/");
-  return { pods, gateway, mac: macOf(gateway), host: host === gateway ? undefined : host };
+  return {
+    pods,
+    gateway,
+    mac: deriveMacAddress(gateway),
+    host: host === gateway ? undefined : host,
+  };
 }
 
 /** Whether the node has Flotilla's kubelet, and not upstream's. */
@@ -53,7 +58,7 @@ export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
     .sort((a, b) => (a.pods < b.pods ? -1 : 1));
 
 /** Returns the MAC address for an IPv4 address: 0a:58 followed by its four bytes, as for pods. */
-const macOf = (address: string): string =>
+const deriveMacAddress = (address: string): string =>
   [
     "0a",
     "58",

@@ -31,7 +31,7 @@ export const allPids = (): number[] =>
 export const inspect = <T>(read: () => T): T | undefined =>
   unlessErrorCode([...PROCESS_GONE_OR_FOREIGN, "ENOTDIR", "ELOOP", "EIO"], read);
 
-function labelOf(pid: number): string | undefined {
+function readLabel(pid: number): string | undefined {
   const environment =
     inspect(() => readFileSync(`/proc/${pid}/environ`, "utf8"))?.split("\0") ?? [];
   return environment
@@ -41,14 +41,14 @@ function labelOf(pid: number): string | undefined {
 
 /** Whether a process is labeled with a record inside of `directory`. */
 export const isLabeled = (pid: number, directory: string): boolean =>
-  labelOf(pid)?.startsWith(`${directory}/`) === true && seesDirectory(pid, directory, directory);
+  readLabel(pid)?.startsWith(`${directory}/`) === true && seesDirectory(pid, directory, directory);
 
 /**
  * Whether a process has its own record elsewhere, so that `recordFile` is only a copy, such as one
  * in a backup of a running cluster.
  */
 export function hasOtherRecord(pid: number, recordFile: string): boolean {
-  const label = labelOf(pid);
+  const label = readLabel(pid);
   return label !== undefined && existsSync(label) && !isSameFile(label, recordFile);
 }
 

@@ -23,7 +23,7 @@ const isEmbedded = query.has("embed");
 const hasDrill = query.has("drill");
 const language = query.get("lang");
 if (language && Object.hasOwn(LANGUAGES, language)) browser.storage.setItem("language", language);
-const urlOf = (path: string) => new URL(path, location.href).href;
+const resolveUrl = (path: string) => new URL(path, location.href).href;
 document.documentElement.toggleAttribute("data-embedded", isEmbedded);
 
 const cluster = workerDeps({
@@ -31,9 +31,9 @@ const cluster = workerDeps({
   realMs: () => performance.now(),
   now: browser.now(),
   begin: {
-    labs: urlOf("labs.json"),
-    drills: urlOf("drills.json"),
-    jq: urlOf("jq.js"),
+    labs: resolveUrl("labs.json"),
+    drills: resolveUrl("drills.json"),
+    jq: resolveUrl("jq.js"),
     // A scenario would be run again whenever the drill is resumed.
     ...(hasDrill ? { drill: location.search } : scenario && { scenario }),
   },

@@ -52,7 +52,7 @@ export class FileTree {
 
   find(path: string): File | Directory | undefined {
     let at: File | Directory | undefined = this.root;
-    for (const part of partsOf(path)) {
+    for (const part of splitPath(path)) {
       at = at instanceof Directory ? at.entries.get(part) : undefined;
     }
     return at;
@@ -123,7 +123,7 @@ export class FileTree {
    */
   mkdirAll(path: string): Directory {
     let at = this.root;
-    for (const part of partsOf(path)) {
+    for (const part of splitPath(path)) {
       const next = at.entries.get(part);
       if (next instanceof File) throw new FileError(path, "Not a directory");
       if (!next && this.isReadOnly(path)) throw new FileError(path, "Read-only file system");
@@ -147,7 +147,7 @@ export class FileTree {
   /** Returns the sorted paths that match a glob such as "/data/*.txt". */
   match(pattern: string, patternOf: (text: string) => RegExp): string[] {
     let found = [""];
-    for (const part of partsOf(pattern)) {
+    for (const part of splitPath(pattern)) {
       const requested = patternOf(part);
       found = found.flatMap((path) => {
         const dir = this.find(path);
@@ -162,7 +162,7 @@ export class FileTree {
   }
 
   private writableParent(path: string): { dir: Directory; name: string } {
-    const parts = partsOf(path);
+    const parts = splitPath(path);
     const name = parts.pop() ?? "";
     const dir = this.find(`/${parts.join("/")}`);
     if (!dir) throw new FileError(path, "No such file or directory");
@@ -178,4 +178,4 @@ export class FileTree {
   }
 }
 
-const partsOf = (path: string): string[] => absolute(path).split("/").filter(Boolean);
+const splitPath = (path: string): string[] => absolute(path).split("/").filter(Boolean);

@@ -42,7 +42,7 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
     },
     findKind: (group, version, kind) => byKind.get(key(group, version, kind)),
     all: () => ordered,
-    groups: () => groupsOf(ordered),
+    groups: () => listGroups(ordered),
     add,
     remove,
     get revision() {
@@ -57,7 +57,7 @@ const key = (group: string, version: string, name: string): string => `${group}/
  * Returns the groups with their versions. The newest stable version comes first and is the
  * preferred one.
  */
-function groupsOf(
+function listGroups(
   definitions: readonly ResourceDefinition[],
 ): { group: string; versions: string[] }[] {
   const groups = new Map<string, string[]>();

@@ -21,7 +21,7 @@ export function aggregatedDiscovery(definitions: Definitions, root: "api" | "api
       versions: versions.map((v) => ({
         version: v,
         freshness: "Current",
-        resources: definitionsOf(definitions, group, v).map(aggregatedResource),
+        resources: listDefinitions(definitions, group, v).map(aggregatedResource),
       })),
     })),
   };
@@ -30,7 +30,7 @@ export function aggregatedDiscovery(definitions: Definitions, root: "api" | "api
 function aggregatedResource(def: ResourceDefinition): object {
   const subresources = def.subresources.map((sub) => ({
     subresource: sub.name,
-    responseKind: kindOf(def, sub),
+    responseKind: getSubresourceKind(def, sub),
     verbs: sorted(sub.verbs),
   }));
   return {
@@ -83,7 +83,7 @@ export function legacyResourceList(
   version: string,
   hash?: (storedAs: string) => string,
 ): object | undefined {
-  const found = definitionsOf(definitions, group, version);
+  const found = listDefinitions(definitions, group, version);
   if (found.length === 0) return undefined;
   const groupVersion = group === "" ? version : `${group}/${version}`;
   const resources = found.flatMap((def) => [
@@ -124,7 +124,7 @@ function legacySubresource(def: ResourceDefinition, sub: SubresourceDefinition):
   };
 }
 
-function definitionsOf(
+function listDefinitions(
   definitions: Definitions,
   group: string,
   version: string,
@@ -137,6 +137,6 @@ function definitionsOf(
 
 const sorted = (verbs: readonly Verb[]): Verb[] => [...verbs].sort();
 
-function kindOf(def: ResourceDefinition, sub: SubresourceDefinition): object {
+function getSubresourceKind(def: ResourceDefinition, sub: SubresourceDefinition): object {
   return { group: sub.group ?? def.group, version: sub.version ?? def.version, kind: sub.kind };
 }

@@ -21,7 +21,7 @@ export function parseFieldSelector(def: ResourceDefinition, text: string): Field
   const terms = parts
     .sort()
     .map((part) => splitTerm(text, part))
-    .map((term): Term => ({ ...term, read: readerOf(def, term.label) }));
+    .map((term): Term => ({ ...term, read: createFieldReader(def, term.label) }));
   return {
     empty: terms.length === 0,
     matches: (obj) => terms.every((term) => (term.read(obj) === term.value) === term.equal),
@@ -71,7 +71,7 @@ function splitTerm(text: string, part: string): { label: string; equal: boolean;
 }
 
 /** @throws ApiError BadRequest if objects of this kind can't be selected by the field */
-function readerOf(def: ResourceDefinition, label: string): Term["read"] {
+function createFieldReader(def: ResourceDefinition, label: string): Term["read"] {
   if (label === "metadata.name") return (obj) => obj.metadata.name ?? "";
   const read = Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined;
   if (read) return read;

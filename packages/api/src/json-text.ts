@@ -1,5 +1,6 @@
 const ESCAPED_BY_GO = /[<>&\u2028\u2029]/g;
-const escapeOf = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
+const escapeCharacter = (char: string): string =>
+  `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /**
  * Writes JSON with the same bytes as Go's encoder, which escapes `<`, `>`, `&` and two line
@@ -14,7 +15,7 @@ export const jsonText = (value: unknown): string => escapedAsInGo(JSON.stringify
 export function escapedAsInGo(json: string): string {
   return json.length > MAX_REPLACED_CHARS && json.search(ESCAPED_BY_GO) >= 0
     ? escapeBytes(json)
-    : json.replace(ESCAPED_BY_GO, escapeOf);
+    : json.replace(ESCAPED_BY_GO, escapeCharacter);
 }
 
 /** `replace` is much faster for a few matches, but blocks for seconds if there are millions. */
@@ -22,7 +23,10 @@ const MAX_REPLACED_CHARS = 300_000;
 
 const encoder = new TextEncoder();
 const [LESS, GREATER, AMPERSAND, LINE_SEPARATOR, PARAGRAPH_SEPARATOR] = [..."<>&\u2028\u2029"].map(
-  (char) => ({ charBytes: encoder.encode(char).length, sequence: encoder.encode(escapeOf(char)) }),
+  (char) => ({
+    charBytes: encoder.encode(char).length,
+    sequence: encoder.encode(escapeCharacter(char)),
+  }),
 );
 
 /** Returns the escape of the character that starts at this index of UTF-8 text, if it has one. */

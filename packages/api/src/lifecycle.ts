@@ -198,7 +198,7 @@ export function finishWrite(
   def: ResourceDefinition,
   { object, old, subresource }: Write,
 ): string[] {
-  const { strategy } = strategyOf(def, subresource);
+  const { strategy } = resolveStrategy(def, subresource);
   strategy.finish?.(object, old);
   return firstMessages(strategy.warnings?.(object, old) ?? []);
 }
@@ -250,7 +250,7 @@ function prepareUpdate(
   ctx: WriteContext,
 ): void {
   copySystemMeta(obj, old);
-  const { strategy, style, fixedMetadata = [] } = strategyOf(def, subresource);
+  const { strategy, style, fixedMetadata = [] } = resolveStrategy(def, subresource);
   if (style === "status") {
     keepAllButStatus(obj, old, fixedMetadata);
   }
@@ -269,7 +269,7 @@ function validateUpdate(
   old: KubeObject,
   ctx: ValidationContext,
 ): void {
-  const { strategy, style } = strategyOf(def, subresource);
+  const { strategy, style } = resolveStrategy(def, subresource);
   const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   validateMeta(def, obj.metadata, errors);
   validateMetaUpdate(obj, old, errors);
@@ -287,7 +287,7 @@ function validateUpdate(
 const invalidObject = (def: ResourceDefinition, obj: KubeObject, errors: FieldErrors): ApiError =>
   invalidError(def.storage?.group ?? def.group, def.kind, obj.metadata.name ?? "", errors);
 
-function strategyOf(
+function resolveStrategy(
   def: ResourceDefinition,
   subresource: string | undefined,
 ): {
@@ -487,7 +487,7 @@ function marked(
     delete metadata.finalizers;
   }
   const wasTerminating = metadata.deletionTimestamp !== undefined;
-  const { endMs, periodSeconds } = graceOf(metadata, graceSeconds, ctx.nowMs);
+  const { endMs, periodSeconds } = computeGracePeriod(metadata, graceSeconds, ctx.nowMs);
   metadata.deletionTimestamp = rfc3339(Math.min(endMs, LAST_TIME_MS));
   metadata.deletionGracePeriodSeconds = periodSeconds;
   // Kinds that mark their deletion in their own way keep their generation.
@@ -507,7 +507,7 @@ function marked(
  * Returns the deletion deadline and grace period. If the object was already terminating, the period
  * counts from the first deletion.
  */
-function graceOf(
+function computeGracePeriod(
   { deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta,
   requestedSeconds: Int64,
   nowMs: number,
@@ -593,7 +593,7 @@ function finalizersFor(
   const current = live.metadata.finalizers ?? [];
   const requested = def.strategy.ignoresPropagation
     ? "Background"
-    : (propagationOf(options) ?? defaultPropagation(def, current));
+    : (getPropagationPolicy(options) ?? defaultPropagation(def, current));
   if (requested === undefined) return [...current];
   const others = current.filter(
     (finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER,
@@ -603,7 +603,7 @@ function finalizersFor(
   return current.includes(expected) ? [...current] : [...others, expected];
 }
 
-function propagationOf({
+function getPropagationPolicy({
   propagationPolicy,
   orphanDependents,
 }: DeleteOptionsBody): string | undefined {

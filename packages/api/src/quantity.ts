@@ -57,9 +57,9 @@ const BINARY: Record<string, number> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50,
 const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL).map(([suffix, power]) => [power, suffix]));
 const BINARY_SUFFIXES = ["", ...Object.keys(BINARY)];
 
-export const parseQuantity = (text: string): Quantity => quantityOf(split(text));
+export const parseQuantity = (text: string): Quantity => toQuantity(split(text));
 
-function quantityOf({ negative, integer, fraction, scale }: Parts): Quantity {
+function toQuantity({ negative, integer, fraction, scale }: Parts): Quantity {
   let nanos = scaled(BigInt(integer + fraction), scale, fraction.length);
   if (scale.format === "BinarySI" && nanos > LIMIT) nanos = LIMIT;
   return { nanos: negative ? -nanos : nanos, format: scale.format };
@@ -77,7 +77,7 @@ function split(text: string): Parts {
   const match = SHAPE.exec(text);
   if (!match || text === "") throw new QuantityError(QUANTITY_ERRORS.format);
   const [, sign, integer = "", fraction = "", letters = "", digits = ""] = match;
-  const scale = scaleOf(letters, digits);
+  const scale = parseScale(letters, digits);
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
   if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS) {
@@ -115,7 +115,7 @@ interface Scale {
   two: number;
 }
 
-function scaleOf(letters: string, digits: string): Scale {
+function parseScale(letters: string, digits: string): Scale {
   if (digits === "") {
     const ten = DECIMAL[letters];
     if (ten !== undefined) return { format: "DecimalSI", ten, two: 0 };
@@ -179,7 +179,7 @@ function decimalText(nanos: bigint, exponential: boolean): string {
 export function canonicalQuantity(text: string): string {
   if (/^[1-9][0-9]{0,2}(m|Ki|Mi|Gi|k|M|G)?$/.test(text)) return text;
   const parts = split(text);
-  return keepsText(parts) ? text : formatQuantity(quantityOf(parts));
+  return keepsText(parts) ? text : formatQuantity(toQuantity(parts));
 }
 
 const MILLI = 1_000_000n;

@@ -19,7 +19,7 @@ export function captures<N extends number>(
   mandatory: N,
 ): Captures<N> | undefined {
   const match = pattern.exec(text);
-  return match ? groupsOf(match, mandatory) : undefined;
+  return match ? checkCaptures(match, mandatory) : undefined;
 }
 
 /** Like `captures`, for all matches of a pattern with the flag `g`. */
@@ -28,10 +28,10 @@ export function allCaptures<N extends number>(
   text: string,
   mandatory: N,
 ): Captures<N>[] {
-  return Array.from(text.matchAll(pattern), (match) => groupsOf(match, mandatory));
+  return Array.from(text.matchAll(pattern), (match) => checkCaptures(match, mandatory));
 }
 
-function groupsOf<N extends number>(match: RegExpExecArray, mandatory: N): Captures<N> {
+function checkCaptures<N extends number>(match: RegExpExecArray, mandatory: N): Captures<N> {
   for (let group = 1; group <= mandatory; group++) {
     if (match[group] === undefined) {
       throw new InvariantError(`group ${group} of the pattern isn't mandatory`);

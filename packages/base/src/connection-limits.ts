@@ -86,7 +86,7 @@ export class ConnectionLimiter {
   /** Records that the client has proven its identity on this connection. */
   markAuthenticated(socket: ConnectionAddresses): void {
     if (this.unauthenticated.size === 0) return;
-    const connection = this.connections.get(keyOf(socket));
+    const connection = this.connections.get(getConnectionKey(socket));
     if (connection?.pool !== this.unauthenticated) return;
     this.unauthenticated.delete(connection);
     connection.pool = this.authenticated;
@@ -95,7 +95,7 @@ export class ConnectionLimiter {
 
   private accept(socket: LimitedSocket): void {
     if (socket.remoteAddress === undefined) return;
-    const key = keyOf(socket);
+    const key = getConnectionKey(socket);
     const connection: Tracked = {
       socket,
       address: socket.remoteAddress,
@@ -148,7 +148,7 @@ function evict(connection: Tracked): void {
   connection.socket.destroy();
 }
 
-const keyOf = ({ localAddress, remoteAddress, remotePort }: ConnectionAddresses) =>
+const getConnectionKey = ({ localAddress, remoteAddress, remotePort }: ConnectionAddresses) =>
   `${localAddress} ${remoteAddress} ${remotePort}`;
 
 /** Connections by their remote address, each group in the order of arrival. */

@@ -27,13 +27,13 @@ export function jitter(random: Random, base: number, factor: number): number {
   return base + random.next() * factor * base;
 }
 
-const codesOf = (text: string): number[] =>
+const toCharCodes = (text: string): number[] =>
   Array.from(text, (character) => character.charCodeAt(0));
-const HEX = codesOf("0123456789abcdef");
+const HEX = toCharCodes("0123456789abcdef");
 /**
  * Scratch buffer for the UUID's characters. Concatenation would allocate twenty strings per UUID.
  */
-const UUID = codesOf("00000000-0000-0000-0000-000000000000");
+const UUID = toCharCodes("00000000-0000-0000-0000-000000000000");
 /** The offset of each byte's two hex digits. */
 const OFFSETS = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 

@@ -10,10 +10,10 @@ import {
   assignable,
   type Bindings,
   type CelType,
+  createListType,
+  createMapType,
   DYN,
   isDyn,
-  listOf,
-  mapOf,
   OPEN,
   typeText,
 } from "./types.ts";
@@ -55,7 +55,7 @@ function commonType(compiler: Compiler, parts: readonly { type: CelType; at: num
  * Returns the type of an element's value. An optional element is given as an optional, whose inner
  * type counts.
  */
-function valueTypeOf(
+function getValueType(
   compiler: Compiler,
   compiled: Compiled,
   optional: boolean,
@@ -77,12 +77,12 @@ export function compileList(compiler: Compiler, node: Extract<Node, { kind: "lis
     const compiled = compiler.compile(element);
     return {
       run: compiled.run,
-      type: valueTypeOf(compiler, compiled, optional, element.at),
+      type: getValueType(compiler, compiled, optional, element.at),
       at: element.at,
       optional,
     };
   });
-  const type = listOf(commonType(compiler, elements));
+  const type = createListType(commonType(compiler, elements));
 
   const constant = node.elements.every(
     (element) => element.node.kind === "const" && !element.optional,
@@ -116,14 +116,14 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
       key: { ...compiledKey, at: key.at },
       value: {
         run: compiledValue.run,
-        type: valueTypeOf(compiler, compiledValue, optional, value.at),
+        type: getValueType(compiler, compiledValue, optional, value.at),
         at: value.at,
       },
       optional,
     };
   });
 
-  const type = mapOf(
+  const type = createMapType(
     commonType(
       compiler,
       entries.map(({ key }) => key),
@@ -160,7 +160,7 @@ export function compileMessage(
 
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
-    const actual = valueTypeOf(compiler, compiled, optional, value.at);
+    const actual = getValueType(compiler, compiled, optional, value.at);
     const expected = type.field(name)?.type;
     if (!expected) {
       compiler.issue(at, `undefined field '${name}'`);

@@ -2,7 +2,7 @@
 import type { Node } from "./ast.ts";
 import type { Compiled, Compiler } from "./compiler.ts";
 import { EvaluationError } from "./errors.ts";
-import { DYN, isDyn, optionalOf, typeText } from "./types.ts";
+import { createOptionalType, DYN, isDyn, typeText } from "./types.ts";
 import { Optional } from "./values.ts";
 
 export function compileBind(compiler: Compiler, node: Extract<Node, { kind: "bind" }>): Compiled {
@@ -34,7 +34,7 @@ export function compileOptMap(
   return compiler.within({ [node.name]: inner }, (slot) => {
     const body = compiler.compile(node.body);
     return {
-      type: node.flat ? body.type : optionalOf(body.type),
+      type: node.flat ? body.type : createOptionalType(body.type),
       run(evaluation) {
         const value = target.run(evaluation);
         if (!(value instanceof Optional)) throw new EvaluationError("no such overload");

@@ -95,7 +95,7 @@ function check(
   const variables = new Map<string, Variable>(
     Object.entries(options.variables).map(([name, type], slot) => [name, { slot, type }]),
   );
-  const compiler = new Compiler(functionsOf(options.libraries ?? []), variables, {
+  const compiler = new Compiler(indexFunctions(options.libraries ?? []), variables, {
     homogeneous: !options.heterogeneous,
     messages: options.messages,
   });
@@ -106,10 +106,10 @@ function check(
       [...compiler.issues].sort((a, b) => a.at - b.at),
     );
   }
-  return { node, compiler, program: programOf(expression, type, run, variables, compiler) };
+  return { node, compiler, program: createProgram(expression, type, run, variables, compiler) };
 }
 
-function programOf(
+function createProgram(
   expression: string,
   type: CelType,
   run: Run,
@@ -163,7 +163,7 @@ const extended: {
 }[] = [];
 const MAX_EXTENDED = 16;
 
-function functionsOf(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {
+function indexFunctions(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {
   standard ??= byName(KUBERNETES);
   if (libraries.length === 0) return standard;
   const known = extended.find(

@@ -19,12 +19,12 @@ import {
   assignable,
   BOOL,
   type CelType,
+  createOptionalType,
   DYN,
   INT,
   isDyn,
   type ObjectType,
   OPEN,
-  optionalOf,
   TYPE,
   typeSize,
   typeText,
@@ -261,7 +261,7 @@ export class Compiler {
     );
     const optional = chained || node.optional;
     // A value of type dyn may be an optional at run time, and so may its field.
-    const type = optional && member.kind !== "optional" ? optionalOf(member) : member;
+    const type = optional && member.kind !== "optional" ? createOptionalType(member) : member;
     const { field } = node;
 
     return {
@@ -324,7 +324,7 @@ export class Compiler {
     return {
       // A value of type dyn may be a list or a map. Then cel-go doesn't even know that the result
       // is an optional.
-      type: (chained || node.optional) && !isDyn(inner) ? optionalOf(type) : type,
+      type: (chained || node.optional) && !isDyn(inner) ? createOptionalType(type) : type,
       run(evaluation) {
         evaluation.charge(1);
         return read(operand.run(evaluation), index.run(evaluation));

@@ -12,11 +12,11 @@ import {
   assignable,
   BOOL,
   type CelType,
+  createListType,
+  createMapType,
   DYN,
   INT,
   isDyn,
-  listOf,
-  mapOf,
   typeText,
 } from "./types.ts";
 import { ArrayList, EntryMap, getTypeName, ListValue, MapValue, type Value } from "./values.ts";
@@ -155,7 +155,7 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     return {
       type: resultType(node.macro, types, body.type),
       run(evaluation) {
-        const iterations = iterationsOf(range.run(evaluation), two);
+        const iterations = listIterations(range.run(evaluation), two);
         const bind = (iteration: readonly [Value, Value]): void => {
           evaluation.slots[firstSlot] = iteration[0];
           if (two) evaluation.slots[firstSlot + 1] = iteration[1];
@@ -188,14 +188,14 @@ function elementTypes(type: CelType, two: boolean): [CelType, CelType] | undefin
 
 function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): CelType {
   if (macro === "sortBy" && isDyn(first) && isDyn(body)) return DYN;
-  if (macro === "filter" || macro === "sortBy") return listOf(first);
-  if (macro === "map" || macro === "transformList") return listOf(body);
-  if (macro === "transformMap") return mapOf(first, body);
-  if (macro === "transformMapEntry") return isDyn(body) ? mapOf(DYN, DYN) : body;
+  if (macro === "filter" || macro === "sortBy") return createListType(first);
+  if (macro === "map" || macro === "transformList") return createListType(body);
+  if (macro === "transformMap") return createMapType(first, body);
+  if (macro === "transformMapEntry") return isDyn(body) ? createMapType(DYN, DYN) : body;
   return BOOL;
 }
 
-function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
+function listIterations(range: Value, two: boolean): (readonly [Value, Value])[] {
   if (range instanceof ListValue) {
     return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
   }

@@ -97,9 +97,9 @@ interface Suite {
   tests: Case[];
 }
 
-function* casesOf(suite: Suite): Generator<Case> {
+function* walkCases(suite: Suite): Generator<Case> {
   yield* suite.tests;
-  for (const inner of suite.suites) yield* casesOf(inner);
+  for (const inner of suite.suites) yield* walkCases(inner);
 }
 
 /** Converts a test's value to one of ours. Returns undefined for messages. */
@@ -167,7 +167,7 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
     const failures: string[] = [];
     let run = 0;
 
-    for (const { name, original } of casesOf(suite)) {
+    for (const { name, original } of walkCases(suite)) {
       const { expr, bindings, resultMatcher } = original;
       if (
         SKIPPED.test(expr) ||

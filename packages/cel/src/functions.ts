@@ -37,7 +37,7 @@ type Run = (args: any[], evaluation: Evaluation) => Value;
 export const fn = (name: string, signature: string, run: Run): Overload => ({
   name,
   member: false,
-  ...signatureOf(signature),
+  ...parseSignature(signature),
   run,
 });
 /**
@@ -47,13 +47,13 @@ export const fn = (name: string, signature: string, run: Run): Overload => ({
 export const method = (name: string, signature: string, run: Run): Overload => ({
   name,
   member: true,
-  ...signatureOf(signature),
+  ...parseSignature(signature),
   run,
 });
 
-function signatureOf(text: string): { parameters: CelType[]; result: CelType } {
+function parseSignature(text: string): { parameters: CelType[]; result: CelType } {
   const [left, right] = text.split("->") as [string, string];
-  return { parameters: splitTop(left).map(typeOf), result: typeOf(right.trim()) };
+  return { parameters: splitTop(left).map(parseType), result: parseType(right.trim()) };
 }
 
 /** Splits a text at the commas that are outside of <>. */
@@ -89,14 +89,14 @@ const SIMPLE: Record<string, CelType> = {
   type: types.TYPE,
 };
 
-function typeOf(text: string): CelType {
+function parseType(text: string): CelType {
   const inner = captures(/^(list|map|optional)<(.*)>$/, text, 2);
   if (inner) {
     const [kind, parameters] = inner;
-    const [first, second] = splitTop(parameters).map(typeOf);
+    const [first, second] = splitTop(parameters).map(parseType);
     assert(first, `${text} has no parameter`);
-    if (kind === "map" && second) return types.mapOf(first, second);
-    return kind === "list" ? types.listOf(first) : types.optionalOf(first);
+    if (kind === "map" && second) return types.createMapType(first, second);
+    return kind === "list" ? types.createListType(first) : types.createOptionalType(first);
   }
   if (/^[A-Z]$/.test(text)) return { kind: "param", name: text };
   return SIMPLE[text] ?? types.opaque(text);

@@ -79,7 +79,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
         kind: "const",
         text: found[0],
         at: start,
-        value: numberOf(found[0], reject, start),
+        value: parseNumber(found[0], reject, start),
       });
     } else if ((found = take(IDENT))) {
       at += found[0].length;
@@ -110,7 +110,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
   return tokens;
 }
 
-function numberOf(
+function parseNumber(
   literal: string,
   fail: (message: string, at: number) => never,
   at: number,

@@ -15,7 +15,7 @@ const PARSERS = new Map<string, [number, (text: string) => unknown]>([
   ["timestamp", [0, parseTimestamp]],
 ]);
 
-const textOf = (node: Node | undefined): string | undefined =>
+const getStringLiteral = (node: Node | undefined): string | undefined =>
   node?.kind === "const" && typeof node.value === "string" ? node.value : undefined;
 
 /** @param args the arguments of a call of the function `name`. A receiver is the first one */
@@ -29,7 +29,7 @@ export function checkLiterals(
   const [index, parse] = PARSERS.get(name) ?? [];
   const argument = index === undefined ? undefined : args[index];
   if (!argument) return;
-  const text = textOf(argument);
+  const text = getStringLiteral(argument);
   try {
     if (text !== undefined) parse?.(text);
   } catch {
@@ -39,7 +39,7 @@ export function checkLiterals(
 }
 
 function checkFormat(compiler: Compiler, at: number, [receiver, list]: readonly Node[]): void {
-  const text = textOf(receiver);
+  const text = getStringLiteral(receiver);
   if (text === undefined || list?.kind !== "list") return;
   const { elements } = list;
   const report = (where: number, message: string) => void compiler.issue(where, message);

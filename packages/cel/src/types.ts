@@ -77,15 +77,15 @@ export const TIMESTAMP = simple("timestamp");
 export const DURATION = simple("duration");
 export const TYPE = simple("type");
 
-export const listOf = (element: CelType, unordered = false): Sized => ({
+export const createListType = (element: CelType, unordered = false): Sized => ({
   kind: "list",
   element,
   ...(unordered ? { unordered } : {}),
 });
-export const mapOf = (key: CelType, value: CelType): Sized => ({ kind: "map", key, value });
+export const createMapType = (key: CelType, value: CelType): Sized => ({ kind: "map", key, value });
 /** Returns the same type with a limit for the size of its values. */
 export const atMost = <T extends Sized>(type: T, maxSize: number): T => ({ ...type, maxSize });
-export const optionalOf = (value: CelType): CelType => ({ kind: "optional", value });
+export const createOptionalType = (value: CelType): CelType => ({ kind: "optional", value });
 export const opaque = (name: string): CelType => ({ kind: "opaque", name });
 
 /** Returns an object type with fixed fields, which have the same names in JSON. */
@@ -155,8 +155,8 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
   }
 
   if (isDyn(expected) || isDyn(given)) return true;
-  if (isNull(given)) return isNull(expected) || !SCALARS.has(nameOf(expected));
-  if (isNull(expected)) return !SCALARS.has(nameOf(given));
+  if (isNull(given)) return isNull(expected) || !SCALARS.has(getTypeName(expected));
+  if (isNull(expected)) return !SCALARS.has(getTypeName(given));
   if (expected.kind !== given.kind) {
     // An object can be used as a map if the map's values may have any type.
     return expected.kind === "map" && given.kind === "object" && isDyn(expected.value);
@@ -186,12 +186,14 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
 function commonType(a: CelType, b: CelType): CelType {
   if (a === OPEN || b === OPEN) return a === OPEN ? b : a;
   if (isDyn(a) || isDyn(b)) return DYN;
-  if (a.kind === "list" && b.kind === "list") return listOf(commonType(a.element, b.element));
+  if (a.kind === "list" && b.kind === "list") {
+    return createListType(commonType(a.element, b.element));
+  }
   if (a.kind === "map" && b.kind === "map") {
-    return mapOf(commonType(a.key, b.key), commonType(a.value, b.value));
+    return createMapType(commonType(a.key, b.key), commonType(a.value, b.value));
   }
   if (a.kind === "optional" && b.kind === "optional") {
-    return optionalOf(commonType(a.value, b.value));
+    return createOptionalType(commonType(a.value, b.value));
   }
   return isNull(a) || (b.kind === "simple" && b.nullable) ? b : a;
 }
@@ -221,7 +223,7 @@ const SCALARS = new Set<string>([
   "list",
   "map",
 ]);
-const nameOf = (type: CelType): string => ("name" in type ? type.name : type.kind);
+const getTypeName = (type: CelType): string => ("name" in type ? type.name : type.kind);
 const isNull = (type: CelType): boolean => type.kind === "simple" && type.name === "null_type";
 
 export function substitute(type: CelType, bindings: Bindings): CelType {
@@ -229,11 +231,11 @@ export function substitute(type: CelType, bindings: Bindings): CelType {
     case "param":
       return bindings.get(type.name) ?? OPEN;
     case "list":
-      return listOf(substitute(type.element, bindings));
+      return createListType(substitute(type.element, bindings));
     case "map":
-      return mapOf(substitute(type.key, bindings), substitute(type.value, bindings));
+      return createMapType(substitute(type.key, bindings), substitute(type.value, bindings));
     case "optional":
-      return optionalOf(substitute(type.value, bindings));
+      return createOptionalType(substitute(type.value, bindings));
     default:
       return type;
   }

@@ -161,7 +161,7 @@ export function parseKubeconfig(
       serverName: cluster["tls-server-name"],
       insecureSkipVerify: cluster["insecure-skip-tls-verify"] === true,
     },
-    credentials: credentialsOf(user, directory),
+    credentials: parseCredentials(user, directory),
     namespace: context["namespace"],
   };
 }
@@ -206,7 +206,7 @@ function pem(
   return path ? readFile(resolve(directory, path)) : undefined;
 }
 
-function credentialsOf(user: Entry, directory: string): Credentials {
+function parseCredentials(user: Entry, directory: string): Credentials {
   const file = user["tokenFile"];
   if (file) return { kind: "tokenFile", path: resolve(directory, file) };
   if (user["token"]) return { kind: "token", token: user["token"] };

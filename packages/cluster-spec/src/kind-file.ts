@@ -167,7 +167,7 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   const notes = new Set<string>();
   const kindNodes = cluster.nodes?.length ? cluster.nodes : [{}];
   const initIndex = kindNodes.findIndex(({ role }) => role !== "worker");
-  const clusterPatches = patchesOf(cluster, "", errors);
+  const clusterPatches = parsePatches(cluster, "", errors);
   const apis: string[] = [];
   for (const [api, value] of Object.entries(runtimeConfig)) {
     if (typeof value === "object") {
@@ -185,7 +185,7 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
     // others join it.
     const applies = ({ kind }: KubeadmPatch) =>
       (kind === "JoinConfiguration") !== (i === initIndex);
-    const own = patchesOf(node, `nodes[${i}].`, errors);
+    const own = parsePatches(node, `nodes[${i}].`, errors);
     for (const { kind } of own.filter((patch) => !applies(patch))) {
       notes.add(`As in kind, a patch of ${kind} has no effect on nodes[${i}]`);
     }
@@ -246,7 +246,7 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
  * Parses the kubeadm patches of a cluster or a node. As in kind, JSON patches apply after merge
  * patches.
  */
-const patchesOf = (
+const parsePatches = (
   { kubeadmConfigPatches = [], kubeadmConfigPatchesJSON6902 = [] }: Patches,
   prefix: string,
   errors: FieldErrors,

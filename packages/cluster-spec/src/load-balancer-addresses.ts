@@ -5,7 +5,7 @@ import { addressIn, getNodeAddresses, type Network } from "./network.ts";
  * Returns the first and the last address that Services of type LoadBalancer get, for each IP family
  * of the cluster.
  */
-function rangesOf(network: Network): [first: string, last: string][] {
+function computeRanges(network: Network): [first: string, last: string][] {
   const [first, last] = [200, 250].map((n) =>
     getNodeAddresses(network, addressIn(network.nodeSubnet, n)),
   );
@@ -16,7 +16,7 @@ function rangesOf(network: Network): [first: string, last: string][] {
  * Returns the addresses in the node subnet for LoadBalancer Services. The relay listens on them.
  */
 export const loadBalancerAddresses = (network: Network): string[] =>
-  rangesOf(network).flatMap((range) => {
+  computeRanges(network).flatMap((range) => {
     const [first, last] = range.map((address) => parseIp(address)!);
     const { bits, value } = first!;
     return Array.from({ length: Number(last!.value - value) + 1 }, (_, i) =>
@@ -28,7 +28,7 @@ export const loadBalancerAddresses = (network: Network): string[] =>
  * Returns the addresses for LoadBalancer Services in the format of the controller manager's flag.
  */
 export const loadBalancerRanges = (network: Network): string =>
-  rangesOf(network)
+  computeRanges(network)
     .map((range) => range.join("-"))
     .join(",");
 

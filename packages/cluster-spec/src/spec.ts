@@ -273,7 +273,7 @@ export function withNode(
   more: Partial<NodeSpec> = {},
 ): NodeSpec[] {
   const { prefix, octet } = FIRST[role];
-  const subnet = subnetOf(
+  const subnet = getSubnetPrefix(
     nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.nodeSubnet,
   );
   const taken = new Set(nodes.flatMap((node) => [node.name, node.address]));
@@ -291,13 +291,13 @@ export function withNode(
 }
 
 /** Returns the prefix of a /24: "172.30.0." */
-const subnetOf = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
+const getSubnetPrefix = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
 
 /** Moves nodes to another subnet, keeping the last octet of their addresses. */
 export const inSubnet = (nodes: readonly NodeSpec[], subnet: string): NodeSpec[] =>
   nodes.map((node) => ({
     ...node,
-    address: subnetOf(subnet) + node.address.slice(subnetOf(node.address).length),
+    address: getSubnetPrefix(subnet) + node.address.slice(getSubnetPrefix(node.address).length),
   }));
 
 /**

@@ -88,7 +88,7 @@ export function keyEvents<T>(
   const add = (...states: Stored<T>[]) => {
     // A worker may pick up a key immediately. If the key were enqueued again after that, the object
     // would be reconciled twice.
-    const keys = new Set(states.flatMap((object) => listOf(keysOf(object))));
+    const keys = new Set(states.flatMap((object) => toKeyList(keysOf(object))));
     for (const key of keys) enqueue(key);
   };
   return source.subscribe({
@@ -104,5 +104,5 @@ export function keyEvents<T>(
   });
 }
 
-const listOf = (keys: string | Iterable<string> | undefined): string[] =>
+const toKeyList = (keys: string | Iterable<string> | undefined): string[] =>
   typeof keys === "string" ? [keys] : [...(keys ?? [])];

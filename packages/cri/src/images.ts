@@ -63,7 +63,7 @@ export function normalizeImage(reference: string): string {
 }
 
 /** Returns an image's directory. The name is encoded, since it may contain "/" and ":". */
-function imageDirOf(dir: string, name: string): string {
+function getImageDir(dir: string, name: string): string {
   return join(dir, encodeURIComponent(normalizeImage(name)));
 }
 
@@ -95,14 +95,14 @@ export async function addImage(
     throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
   }
 
-  const imageDir = imageDirOf(dir, entry.name);
+  const imageDir = getImageDir(dir, entry.name);
   await mkdir(imageDir, { recursive: true });
   const sizeBytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
   const before = readEntry(imageDir);
   // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full
   // disk doesn't prevent startup.
   const stored = { ...entry, rootfs: relocatable(imageDir, entry.rootfs) };
-  if (before?.id === idOf(stored) && before.sizeBytes === sizeBytes) return before;
+  if (before?.id === computeImageId(stored) && before.sizeBytes === sizeBytes) return before;
 
   const temporary = join(imageDir, `image.json.${process.pid}`);
   await writeFile(temporary, `${JSON.stringify({ ...stored, sizeBytes }, null, 2)}\n`);
@@ -115,7 +115,7 @@ export async function addImage(
     if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
   }
 
-  return { ...entry, sizeBytes, id: idOf(stored) };
+  return { ...entry, sizeBytes, id: computeImageId(stored) };
 }
 
 /** Nodes mount the registry at another path, so files in it are named relative to their entry. */
@@ -137,13 +137,13 @@ export async function findImage(dir: string, reference: string): Promise<StoredI
   if (reference.startsWith("sha256:")) {
     return (await listImages(dir)).find((image) => image.id === reference);
   }
-  return readEntry(imageDirOf(dir, reference));
+  return readEntry(getImageDir(dir, reference));
 }
 
 export async function removeImage(dir: string, reference: string): Promise<boolean> {
   const image = await findImage(dir, reference);
   if (!image) return false;
-  const imageDir = imageDirOf(dir, image.name);
+  const imageDir = getImageDir(dir, image.name);
   // Remove the entry first, so that a crash can't leave a usable image with missing files.
   await rm(join(imageDir, "image.json"), { force: true });
   await rm(imageDir, { recursive: true, force: true });
@@ -158,7 +158,7 @@ const UNPACKED = "rootfs";
  * is registered, and is removed with the image.
  */
 export async function createUnpackDir(dir: string, name: string): Promise<string> {
-  const imageDir = imageDirOf(dir, name);
+  const imageDir = getImageDir(dir, name);
   await mkdir(imageDir, { recursive: true });
   const fresh = await mkdtemp(join(imageDir, `${UNPACKED}-`));
   // It becomes the containers' root directory, which non-root users must be able to traverse.
@@ -171,14 +171,19 @@ function readEntry(imageDir: string): StoredImage | undefined {
     const { sizeBytes = 0, ...entry } = JSON.parse(
       readFileSync(join(imageDir, "image.json"), "utf8"),
     );
-    return { ...entry, rootfs: resolve(imageDir, entry.rootfs), sizeBytes, id: idOf(entry) };
+    return {
+      ...entry,
+      rootfs: resolve(imageDir, entry.rootfs),
+      sizeBytes,
+      id: computeImageId(entry),
+    };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the entry is being written, was removed, or isn't an image
   }
 }
 
-function idOf(entry: ProcessImage): string {
+function computeImageId(entry: ProcessImage): string {
   return `sha256:${createHash("sha256").update(JSON.stringify(entry)).digest("hex")}`;
 }
 

@@ -26,7 +26,7 @@ export async function resizeTerminal(
   rows: number,
 ): Promise<void> {
   for (let tries = 0; tries < MAX_RESIZE_ATTEMPTS; tries++) {
-    const terminal = terminalOf(scriptPid);
+    const terminal = findTerminal(scriptPid);
     if (terminal) {
       // The command may have just exited, and a wrong size only affects the layout.
       await run([
@@ -50,7 +50,7 @@ export async function resizeTerminal(
  * terminal on the node (CVE-2025-52565).
  * @param pid the PID of script(1), or of its child
  */
-function terminalOf(pid: number): string | undefined {
+function findTerminal(pid: number): string | undefined {
   for (const holder of [pid, readStat(pid)?.ppid]) {
     try {
       for (const fd of readdirSync(`/proc/${holder}/fd`)) {

@@ -81,12 +81,12 @@ class Session {
 
     // Several rules may find the same event. Only the first, most specific rule reports it.
     const fresh = finding.evidence.filter(
-      (evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence),
+      (evidence) => !this.shown.has(getEvidenceKey(evidence)) && !this.isRepeated(evidence),
     );
     if (finding.evidence.length > 0 && fresh.length === 0) return;
 
     for (const evidence of fresh) {
-      this.shown.add(keyOf(evidence));
+      this.shown.add(getEvidenceKey(evidence));
       if (evidence.kind !== "event") {
         this.texts.set(evidence.of, `${this.texts.get(evidence.of) ?? ""}\n${evidence.text}`);
       }
@@ -101,7 +101,7 @@ class Session {
   }
 }
 
-const keyOf = ({ kind, of, name, text }: Evidence): string =>
+const getEvidenceKey = ({ kind, of, name, text }: Evidence): string =>
   JSON.stringify([kind, of, name, text]);
 
 const findings = (object: KubeObject, snapshot: ClusterSnapshot): Finding[] =>

@@ -67,14 +67,14 @@ export function findFitFailure(
     };
   }
 
-  return shortageOf(pod, node, snapshot);
+  return findShortage(pod, node, snapshot);
 }
 
 /**
  * Compares the pod's requests with the node's allocatable resources minus the requests of its other
  * pods.
  */
-function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
+function findShortage(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
   const others = snapshot
     .podsOn(node.metadata.name)
     ?.filter((other) => other !== pod && !isPodTerminal(other));

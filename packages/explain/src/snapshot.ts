@@ -11,7 +11,7 @@ import {
 export const formatRef = ({ kind, metadata }: KubeObject): string =>
   `${kind?.toLowerCase()}/${metadata.name}`;
 
-const keyOf = (
+const buildObjectKey = (
   kind: string | undefined,
   namespace: string | undefined,
   name: string | undefined,
@@ -45,12 +45,15 @@ export class ClusterSnapshot {
     this.nowMs = nowMs;
     this.isSample = isSample;
     for (const object of [...kinds.values()].flat()) {
-      this.byName.set(keyOf(object.kind, object.metadata.namespace, object.metadata.name), object);
+      this.byName.set(
+        buildObjectKey(object.kind, object.metadata.namespace, object.metadata.name),
+        object,
+      );
     }
     this.podsByNode = Map.groupBy(this.all(Pods) ?? [], ({ spec }) => spec?.nodeName);
     for (const event of this.all(Events) ?? []) {
       const { kind, namespace, name } = event.involvedObject;
-      const key = keyOf(kind, namespace, name);
+      const key = buildObjectKey(kind, namespace, name);
       this.eventsOf.set(key, [...(this.eventsOf.get(key) ?? []), event]);
     }
     for (const list of this.eventsOf.values()) list.sort((a, b) => eventTimeMs(b) - eventTimeMs(a));
@@ -72,7 +75,7 @@ export class ClusterSnapshot {
   }
 
   one<T>(type: ResourceType<T>, name: string | undefined, namespace?: string): T | undefined {
-    return this.byName.get(keyOf(type.kind, namespace, name)) as T | undefined;
+    return this.byName.get(buildObjectKey(type.kind, namespace, name)) as T | undefined;
   }
 
   /**
@@ -80,7 +83,7 @@ export class ClusterSnapshot {
    */
   events({ kind, metadata }: KubeObject): readonly Event[] {
     // Node events are in the "default" namespace, and some use the node's name as its UID.
-    const found = this.eventsOf.get(keyOf(kind, metadata.namespace, metadata.name)) ?? [];
+    const found = this.eventsOf.get(buildObjectKey(kind, metadata.namespace, metadata.name)) ?? [];
     const uids = [undefined, "", metadata.uid, metadata.name];
     return found.filter(({ involvedObject }) => uids.includes(involvedObject.uid));
   }

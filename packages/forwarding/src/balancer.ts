@@ -82,12 +82,12 @@ export class Balancer {
     this.all = allBackends(rule);
     this.serving = rule.serving;
     this.internal = internal && {
-      clients: rangesOf(internal.clients),
+      clients: toBlockList(internal.clients),
       backends: internal.backends,
     };
     this.affinityMs = affinityMs;
-    this.allowed = sources && rangesOf(sources);
-    this.preserveSource = this.addresses && preserveSource && rangesOf(preserveSource);
+    this.allowed = sources && toBlockList(sources);
+    this.preserveSource = this.addresses && preserveSource && toBlockList(preserveSource);
     for (const backend of this.suspects?.keys() ?? []) {
       if (!this.has(backend)) this.suspects?.delete(backend);
     }
@@ -225,7 +225,7 @@ const includes = (list: BlockList, ip: string): boolean =>
 /** Cached because many rules share the same CIDR list. */
 const blockLists = new WeakMap<readonly string[], BlockList>();
 
-function rangesOf(cidrs: readonly string[]): BlockList {
+function toBlockList(cidrs: readonly string[]): BlockList {
   const known = blockLists.get(cidrs);
   if (known) return known;
   const list = new BlockList();

@@ -44,7 +44,7 @@ export function listenRaw(
 function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, counts: Counts): void {
   counts.connections++;
   const { address: clientIp = "", port: clientPort = 0 } = balancer.needsClient
-    ? peerOf(client)
+    ? getPeer(client)
     : {};
   const candidates = balancer.candidates(clientIp);
 
@@ -71,7 +71,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
         return;
       }
       balancer.succeeded(clientIp, target);
-      const connection = balancer.opened(() => peerOf(client).address ?? "", target);
+      const connection = balancer.opened(() => getPeer(client).address ?? "", target);
       if (monitored) monitored.abort = () => connection.abort();
       relayRaw(raw, client, backend, connection, stopMonitoring);
     };
@@ -148,7 +148,7 @@ function startConnect(
   return undefined;
 }
 
-function peerOf(handle: Handle): Peer {
+function getPeer(handle: Handle): Peer {
   const out: Peer = {};
   return handle.getpeername(out) === 0 ? out : {};
 }

@@ -5,10 +5,10 @@
 import {
   BOOL,
   type CelType,
+  createListType,
+  createMapType,
   DYN,
   INT,
-  listOf,
-  mapOf,
   objectType,
   STRING,
   TIMESTAMP,
@@ -25,8 +25,8 @@ const RESOURCE = objectType(
 /** The user who sends a request. */
 export const USER = objectType("kubernetes.UserInfo", {
   ...strings("username", "uid"),
-  groups: listOf(STRING),
-  extra: mapOf(STRING, listOf(STRING)),
+  groups: createListType(STRING),
+  extra: createMapType(STRING, createListType(STRING)),
 });
 
 /** AdmissionRequest without the objects, which have their own variables. */
@@ -47,20 +47,20 @@ const CONDITION = objectType("kubernetes.NamespaceCondition", {
 });
 const METADATA = objectType("kubernetes.NamespaceMetadata", {
   ...strings("name", "generateName", "namespace", "uid", "resourceVersion"),
-  labels: mapOf(STRING, STRING),
-  annotations: mapOf(STRING, STRING),
+  labels: createMapType(STRING, STRING),
+  annotations: createMapType(STRING, STRING),
   creationTimestamp: TIMESTAMP,
   deletionTimestamp: TIMESTAMP,
   deletionGracePeriodSeconds: INT,
   generation: INT,
-  finalizers: listOf(STRING),
+  finalizers: createListType(STRING),
 });
 
 export const NAMESPACE = objectType("kubernetes.Namespace", {
   metadata: METADATA,
-  spec: objectType("kubernetes.NamespaceSpec", { finalizers: listOf(STRING) }),
+  spec: objectType("kubernetes.NamespaceSpec", { finalizers: createListType(STRING) }),
   status: objectType("kubernetes.NamespaceStatus", {
-    conditions: listOf(CONDITION),
+    conditions: createListType(CONDITION),
     phase: STRING,
   }),
 });

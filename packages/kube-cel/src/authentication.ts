@@ -2,11 +2,11 @@
  * Expressions of an AuthenticationConfiguration, such as `claims.sub` and
  * `!user.username.startsWith("system:")` (KEP-3331).
  */
-import { DYN, mapOf, STRING } from "@flotilla/cel";
+import { createMapType, DYN, STRING } from "@flotilla/cel";
 import { USER } from "./admission-types.ts";
 import { type Compiled, compileTo } from "./policy.ts";
 
-const CLAIMS = mapOf(STRING, DYN);
+const CLAIMS = createMapType(STRING, DYN);
 
 /**
  * @param expected the names of the allowed types of the result. If it is empty, all types are

@@ -9,12 +9,12 @@ import {
   BOOL,
   BYTES,
   type CelType,
+  createListType,
+  createMapType,
   DOUBLE,
   DYN,
   type FieldType,
   INT,
-  listOf,
-  mapOf,
   type ObjectType,
   STRING,
   TIMESTAMP,
@@ -45,7 +45,11 @@ export function builtinType(schema: string): ObjectType | undefined {
   if (cached) return cached;
   const struct = findStruct(schema);
   if (!struct) return undefined;
-  const type: ObjectType = { kind: "object", name: struct.name, field: fieldsOf(struct) };
+  const type: ObjectType = {
+    kind: "object",
+    name: struct.name,
+    field: createFieldResolver(struct),
+  };
   typeCache.set(schema, type);
   return type;
 }
@@ -64,7 +68,7 @@ export function withMetadata(type: CelType): CelType {
  * Returns a function that resolves a field's type lazily, because types can be recursive (JSON
  * schemas are).
  */
-function fieldsOf({ fields }: StructType): ObjectType["field"] {
+function createFieldResolver({ fields }: StructType): ObjectType["field"] {
   const known = new Map<string, Field>();
   for (const field of fields.values()) {
     const name = escapedName(field.json);
@@ -82,11 +86,11 @@ function contained(field: Field): CelType {
     DYN;
   switch (field.container) {
     case "list":
-      return listOf(element, field.listType === "set" || field.listType === "map");
+      return createListType(element, field.listType === "set" || field.listType === "map");
     case "map":
-      return mapOf(STRING, element);
+      return createMapType(STRING, element);
     case "map-of-lists":
-      return mapOf(STRING, listOf(element));
+      return createMapType(STRING, createListType(element));
     default:
       return element;
   }

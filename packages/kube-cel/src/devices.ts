@@ -9,9 +9,9 @@ import {
   BOOL,
   type CelType,
   compileWithCost,
+  createMapType,
   DYN,
   EntryMap,
-  mapOf,
   objectType,
   opaque,
   STRING,
@@ -30,18 +30,21 @@ const NAME = atMost(STRING, 32);
 const ATTRIBUTE = atMost(DYN, 64);
 const MAX_ENTRIES = 32;
 
-const byDomainOf = (names: CelType): CelType => atMost(mapOf(DOMAIN, names), MAX_ENTRIES);
+const createDomainMapType = (names: CelType): CelType =>
+  atMost(createMapType(DOMAIN, names), MAX_ENTRIES);
 
 const DEVICE = objectType("kubernetes.DRADevice", {
   driver: DOMAIN,
-  attributes: byDomainOf({
+  attributes: createDomainMapType({
     kind: "map",
     key: NAME,
     value: ATTRIBUTE,
     maxSize: MAX_ENTRIES,
     sizedFields: true,
   }),
-  capacity: byDomainOf(atMost(mapOf(NAME, opaque("kubernetes.Quantity")), MAX_ENTRIES)),
+  capacity: createDomainMapType(
+    atMost(createMapType(NAME, opaque("kubernetes.Quantity")), MAX_ENTRIES),
+  ),
   allowMultipleAllocations: BOOL,
 });
 

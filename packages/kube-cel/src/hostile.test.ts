@@ -9,7 +9,7 @@ import { compileWithCost, DYN } from "@flotilla/cel";
 import fc from "fast-check";
 import { builtinType, occurrencesMax, PolicyCompiler, toCelType } from "./index.ts";
 
-const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
+const generateSchemas = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
     {
       type: fc.constantFrom(
@@ -38,7 +38,9 @@ const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
     },
     { requiredKeys: [], noNullPrototype: true },
   );
-const anySchema = schemasOf(schemasOf(schemasOf(fc.constant({ type: "string" }))));
+const anySchema = generateSchemas(
+  generateSchemas(generateSchemas(fc.constant({ type: "string" }))),
+);
 
 const RULES = [
   "self == self",

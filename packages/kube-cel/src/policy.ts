@@ -10,10 +10,10 @@ import {
   type CelType,
   type CompileOptions,
   compile,
+  createListType,
+  createMapType,
   DYN,
   type FieldType,
-  listOf,
-  mapOf,
   NULL,
   type ObjectType,
   type Program,
@@ -103,8 +103,8 @@ export type PatchType = keyof typeof PATCHES;
  * libraries become dyn.
  */
 function variableType(type: CelType): CelType {
-  if (type.kind === "list") return listOf(variableType(type.element));
-  if (type.kind === "map") return mapOf(variableType(type.key), variableType(type.value));
+  if (type.kind === "list") return createListType(variableType(type.element));
+  if (type.kind === "map") return createMapType(variableType(type.key), variableType(type.value));
   return type.kind === "simple" && type.name !== "type" && type.name !== "dyn" ? type : DYN;
 }
 

@@ -25,13 +25,13 @@ const MIN_SCALAR_BYTES: Record<string, number> = { boolean: 4, integer: 1, numbe
 
 const bound = (value: unknown): number | undefined =>
   typeof value === "number" || typeof value === "bigint" ? Math.max(Number(value), 0) : undefined;
-const formatOf = ({ source }: Structural) =>
+const findFormat = ({ source }: Structural) =>
   Object.hasOwn(FORMATS, source["format"] ?? "") ? FORMATS[source["format"]] : undefined;
 
 /** Returns the greatest length in bytes of a string or an int-or-string. */
 export function textSizeMax(schema: Structural): number {
   const { source, intOrString } = schema;
-  const format = intOrString ? undefined : formatOf(schema);
+  const format = intOrString ? undefined : findFormat(schema);
   if (format) return format.maxBytes;
   const length = bound(source["maxLength"]);
   if (length !== undefined) {
@@ -82,7 +82,7 @@ export const occurrencesMax = (schema: Structural): number =>
 function bytesMin(schema: Structural): number {
   const { type, intOrString, properties, additional, source } = schema;
   if (intOrString) return 1;
-  if (type === "string") return formatOf(schema)?.minBytes ?? MIN_STRING_BYTES;
+  if (type === "string") return findFormat(schema)?.minBytes ?? MIN_STRING_BYTES;
   if (type !== "object" || typeof additional === "object") return MIN_SCALAR_BYTES[type] ?? 2;
   const required = new Set<string>(source["required"] ?? []);
   let sum = 2;

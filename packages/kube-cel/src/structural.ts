@@ -8,13 +8,13 @@ import {
   BOOL,
   BYTES,
   type CelType,
+  createListType,
+  createMapType,
   DOUBLE,
   DURATION,
   DYN,
   type FieldType,
   INT,
-  listOf,
-  mapOf,
   STRING,
   TIMESTAMP,
 } from "@flotilla/cel";
@@ -52,13 +52,13 @@ function makeType(schema: Structural, resource: boolean): CelType | undefined {
 function baseType(schema: Structural, resource: boolean): CelType | undefined {
   switch (schema.type) {
     case "object":
-      return objectOf(schema, resource);
+      return toObjectType(schema, resource);
     case "array": {
       const element = schema.items && toCelType(schema.items);
       return (
         element &&
         atMost(
-          listOf(element, schema.listType === "set" || schema.listType === "map"),
+          createListType(element, schema.listType === "set" || schema.listType === "map"),
           itemsMax(schema),
         )
       );
@@ -107,10 +107,10 @@ function describesResource({ properties }: Structural): boolean {
   return texts.every((text) => text?.type === "string");
 }
 
-function objectOf(schema: Structural, resource: boolean): CelType | undefined {
+function toObjectType(schema: Structural, resource: boolean): CelType | undefined {
   if (typeof schema.additional === "object") {
     const value = toCelType(schema.additional);
-    return value && atMost(mapOf(STRING, value), entriesMax(schema));
+    return value && atMost(createMapType(STRING, value), entriesMax(schema));
   }
   const fields = new Map<string, FieldType>();
   for (const [json, property] of schema.properties) {

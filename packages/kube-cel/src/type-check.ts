@@ -40,7 +40,7 @@ export function typeCheck(
   // If the kind of the parameters is unknown, they may have any fields.
   const params = spec.paramKind && (paramType(spec.paramKind, kinds) ?? DYN);
   const found = new Map<string, string[]>();
-  for (const kind of kindsOf(spec, kinds)) {
+  for (const kind of listMatchedKinds(spec, kinds)) {
     for (const [fieldRef, compiled] of compileAll(
       spec,
       new PolicyCompiler({ object: kind.type, params }, false),
@@ -84,7 +84,7 @@ function* compileAll(
  * Returns the kinds that the rules name. Rules with a wildcard are skipped, because they could mean
  * any kind.
  */
-function kindsOf(spec: Spec, kinds: Kinds): KnownKind[] {
+function listMatchedKinds(spec: Spec, kinds: Kinds): KnownKind[] {
   const found = new Map<string, KnownKind>();
   for (const { apiGroups = [], apiVersions = [], resources = [] } of spec.matchConstraints
     ?.resourceRules ?? []) {
@@ -99,12 +99,12 @@ function kindsOf(spec: Spec, kinds: Kinds): KnownKind[] {
             plain.flatMap((resource) => kinds.byResource(group, version, resource)),
           ),
       );
-    for (const kind of all.slice(0, MAX_KINDS)) found.set(nameOf(kind), kind);
+    for (const kind of all.slice(0, MAX_KINDS)) found.set(getKindKey(kind), kind);
   }
   return [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kind]) => kind);
 }
 
-const nameOf = ({ group, version, kind }: KnownKind): string => `${group}\0${version}\0${kind}`;
+const getKindKey = ({ group, version, kind }: KnownKind): string => `${group}\0${version}\0${kind}`;
 
 function paramType(
   { apiVersion = "", kind = "" }: NonNullable<Spec["paramKind"]>,

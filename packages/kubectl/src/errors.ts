@@ -82,7 +82,7 @@ export function report(thrown: unknown): { text: string; code: number } {
     return { text: invalidText(error), code: 1 };
   }
   if (error instanceof AggregateCommandError) {
-    return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
+    return { text: error.errors.map((each) => `${formatErrorLine(each)}\n`).join(""), code: 1 };
   }
   if (error instanceof PlainError) return { text: withNewline(error.message), code: error.code };
   const standard = standardText(error);
@@ -97,7 +97,7 @@ export function report(thrown: unknown): { text: string; code: number } {
 const withNewline = (text: string): string =>
   text === "" || text.endsWith("\n") ? text : `${text}\n`;
 
-const lineOf = (error: unknown): string => standardText(error) ?? formatError(error);
+const formatErrorLine = (error: unknown): string => standardText(error) ?? formatError(error);
 
 function standardText(error: unknown): string | undefined {
   if (error instanceof ApiError) {
@@ -110,12 +110,12 @@ function standardText(error: unknown): string | undefined {
   }
   if (!(error instanceof ConnectionError)) return undefined;
   if (/refused|ECONNREFUSED/.test(error.message)) {
-    return `The connection to the server ${hostOf(error.server)} was refused - did you specify the right host or port?`;
+    return `The connection to the server ${parseHost(error.server)} was refused - did you specify the right host or port?`;
   }
   return `Unable to connect to the server: ${error.message}`;
 }
 
-const hostOf = (server: string): string => server.replace(/^\w+:\/\//, "").replace(/\/.*$/, "");
+const parseHost = (server: string): string => server.replace(/^\w+:\/\//, "").replace(/\/.*$/, "");
 
 /** Formats an Invalid error. If several fields are invalid, each gets its own line. */
 function invalidText({ status: { message = "", details } }: ApiError): string {

@@ -9,11 +9,13 @@ export interface Section {
 }
 
 export function overview(sections: readonly Section[]): string {
-  const lists = sections.map(({ title, commands }) => `${title}:\n${namesOf(commands)}`).join("\n");
+  const lists = sections
+    .map(({ title, commands }) => `${title}:\n${formatCommandList(commands)}`)
+    .join("\n");
   return `kubectl controls a Kubernetes cluster.\n\n${lists}\nUse "kubectl COMMAND --help" to learn more about a command, and "kubectl options" for the flags that all commands take.\n`;
 }
 
-const namesOf = (commands: readonly Command[]): string => {
+const formatCommandList = (commands: readonly Command[]): string => {
   const width = Math.max(...commands.map(({ name }) => name.length)) + 3;
   return commands.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}\n`).join("");
 };
@@ -27,7 +29,7 @@ export function formatHelp(
     ...(examples.length === 0
       ? []
       : [`Examples:\n${examples.map(([line, does]) => `  # ${does}\n  ${line}\n`).join("\n")}`]),
-    ...(subcommands.length === 0 ? [] : [`Available Commands:\n${namesOf(subcommands)}`]),
+    ...(subcommands.length === 0 ? [] : [`Available Commands:\n${formatCommandList(subcommands)}`]),
     ...(Object.keys(flags).length === 0 ? [] : [`Options:\n${flagsText(flags)}`]),
     `Usage:\n  ${path} ${usage}\n`,
     `Use "kubectl options" for the flags that all commands take.\n`,

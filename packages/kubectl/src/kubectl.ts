@@ -56,7 +56,7 @@ async function run(args: readonly string[], env: Environment): Promise<void> {
       `required flag(s) ${missing.map((name) => `"${name}"`).join(", ")} not set`,
     );
   }
-  const call = await callOf(parsed, command, path, env);
+  const call = await createCall(parsed, command, path, env);
   try {
     await command.run(call);
   } finally {
@@ -146,7 +146,7 @@ function withoutSubcommand({ args }: Parsed, path: string, help: string, env: En
   throw new CommandError("", 1);
 }
 
-async function callOf(
+async function createCall(
   { values, given, args, dash }: Parsed,
   command: Command,
   path: string,

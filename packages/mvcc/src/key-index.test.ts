@@ -6,14 +6,15 @@ import { Values } from "./values.ts";
 import { Version } from "./version.ts";
 
 const values = new Values();
-const versionOf = (key: string, mod: number) =>
+const createVersion = (key: string, mod: number) =>
   new Version(
     values,
     { key, value: "", mod, sub: 0, create: mod, version: 1, lease: "0" },
     undefined,
   );
-const keyOf = (n: number) => String(n).padStart(5, "0");
-const modsOf = (versions: Iterable<Version>) => Array.from(versions, ({ key, mod }) => [key, mod]);
+const formatKey = (n: number) => String(n).padStart(5, "0");
+const listModRevisions = (versions: Iterable<Version>) =>
+  Array.from(versions, ({ key, mod }) => [key, mod]);
 
 function inRange(
   index: KeyIndex,
@@ -26,7 +27,7 @@ function inRange(
     found.push(head);
     return found.length === maxCount;
   });
-  return modsOf(found);
+  return listModRevisions(found);
 }
 
 /** Compares the index with a plain map of the same keys. */
@@ -38,9 +39,9 @@ function compare(
 ): void {
   const all = [...model].sort(([a], [b]) => (a < b ? -1 : 1));
   assert.equal(index.size, model.size);
-  assert.deepEqual(modsOf(index.after(undefined)), all);
-  const from = keyOf(randomInt(random, keys));
-  const end = keyOf(randomInt(random, keys));
+  assert.deepEqual(listModRevisions(index.after(undefined)), all);
+  const from = formatKey(randomInt(random, keys));
+  const end = formatKey(randomInt(random, keys));
   const maxCount = 1 + randomInt(random, 100);
   const expected = all.filter(([key]) => key >= from && key < end).slice(0, maxCount);
   assert.deepEqual(inRange(index, from, end, maxCount), expected);
@@ -49,7 +50,7 @@ function compare(
     all.filter(([key]) => key >= from),
   );
   assert.deepEqual(
-    modsOf(index.after(from)),
+    listModRevisions(index.after(from)),
     all.filter(([key]) => key > from),
   );
 }
@@ -66,15 +67,15 @@ test("an index holds the same as a map, whatever the order of writes and deletio
       // Long runs of adjacent keys alternate with random ones, and growth phases with phases in
       // which most keys are deleted.
       next = random.next() < 0.05 ? randomInt(random, keys) : (next + 1) % keys;
-      const key = random.next() < 0.2 ? keyOf(randomInt(random, keys)) : keyOf(next);
-      const other = keyOf(randomInt(random, keys));
+      const key = random.next() < 0.2 ? formatKey(randomInt(random, keys)) : formatKey(next);
+      const other = formatKey(randomInt(random, keys));
       if (random.next() < 0.3) assert.equal(index.get(other)?.mod, model.get(other));
 
       if (random.next() < (step % 2000 < 1000 ? 0.1 : 0.7)) {
         index.delete(key);
         model.delete(key);
       } else {
-        index.set(key, versionOf(key, step));
+        index.set(key, createVersion(key, step));
         model.set(key, step);
       }
       assert.equal(index.get(key)?.mod, model.get(key));

@@ -134,7 +134,7 @@ export class Store {
       if (v) visit(v);
       return;
     }
-    this.index.forRange(range.key, endOf(range), (head) => {
+    this.index.forRange(range.key, getRangeEnd(range), (head) => {
       const v = versionAt(head, at);
       return v !== undefined && !visit(v);
     });
@@ -142,7 +142,7 @@ export class Store {
 
   /** Calls `visit` with the newest version of every key in the range, including tombstones. */
   forEachHead(range: { key: Bytes; end: Bytes }, visit: (head: Version) => void): void {
-    this.index.forRange(range.key, endOf(range), (head) => {
+    this.index.forRange(range.key, getRangeEnd(range), (head) => {
       visit(head);
       return false;
     });
@@ -291,5 +291,5 @@ export function versionAt(head: Version | undefined, at: number): Version | unde
   return v && !isTombstone(v) ? v : undefined;
 }
 
-const endOf = ({ end }: KeyRange): Bytes | undefined => (end === NO_END ? undefined : end);
+const getRangeEnd = ({ end }: KeyRange): Bytes | undefined => (end === NO_END ? undefined : end);
 const cost = (v: Version) => v.key.length + v.size + VERSION_OVERHEAD_BYTES;

@@ -65,7 +65,7 @@ async function loadFrom(
     );
   }
   const images: StoredImage[] = [];
-  for (const packed of contentsOf(dir, arch, file, unnamed)) {
+  for (const packed of readArchiveImages(dir, arch, file, unnamed)) {
     images.push(...(await add(store, dir, packed)));
   }
   return images;
@@ -110,7 +110,7 @@ interface SavedImage {
 const SAVED_IMAGE = { "Config!": "string", RepoTags: ["string"], Layers: ["string"] } as const;
 const LAYOUT_ENTRY = { "digest!": "string", annotations: { "*": "string" } } as const;
 
-function contentsOf(
+function readArchiveImages(
   dir: string,
   arch: string,
   file: string,

@@ -129,7 +129,7 @@ class Unpacker {
     );
     for (const [path, header] of dirs.reverse()) {
       this.owners.set(this.at(path), header);
-      utimesSync(this.at(path), timeOf(header), timeOf(header));
+      utimesSync(this.at(path), getModificationTime(header), getModificationTime(header));
     }
     await this.owners.finish(isInRealDir);
     setCapabilities(binaries);
@@ -233,7 +233,7 @@ class Unpacker {
         symlinkSync(header.linkname || ".", full);
         this.parent = { given: "", real: "" };
         this.owners.set(full, header);
-        lutimesSync(full, timeOf(header), timeOf(header));
+        lutimesSync(full, getModificationTime(header), getModificationTime(header));
         return;
       case "link":
         return this.addLink(header, full);
@@ -289,7 +289,7 @@ class Unpacker {
       }
     }
     this.owners.set(full, header);
-    utimesSync(full, timeOf(header), timeOf(header));
+    utimesSync(full, getModificationTime(header), getModificationTime(header));
   }
 
   private checkSpace(bytes: number): void {
@@ -315,4 +315,4 @@ class Unpacker {
 export const isWhiteout = (stats: { isCharacterDevice(): boolean; rdev: number }): boolean =>
   stats.isCharacterDevice() && stats.rdev === 0;
 
-const timeOf = (header: Header): Date => header.mtime ?? new Date(0);
+const getModificationTime = (header: Header): Date => header.mtime ?? new Date(0);

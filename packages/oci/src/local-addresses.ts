@@ -17,7 +17,7 @@ LOCAL.addAddress("100.100.100.200", "ipv4");
  * Such services trust any client, so a registry must not redirect there (SSRF) unless it has such
  * an address itself.
  */
-export const isLocal = (url: URL): boolean => isLocalHost(hostOf(url));
+export const isLocal = (url: URL): boolean => isLocalHost(getBareHost(url));
 
 /**
  * Returns a Dial for one registry that checks where names really lead, before anything is sent. An
@@ -32,7 +32,7 @@ export function guardLocalAddresses(dial: Dial, registry: URL): Dial {
     const { peerAddress = host } = connection;
 
     if (!isLocalHost(peerAddress)) {
-      isRegistryRemote ||= host === hostOf(registry);
+      isRegistryRemote ||= host === getBareHost(registry);
     } else if (isRegistryRemote) {
       connection.destroy();
       throw new ImageError(
@@ -44,7 +44,7 @@ export function guardLocalAddresses(dial: Dial, registry: URL): Dial {
   };
 }
 
-const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, "");
+const getBareHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, "");
 
 function isLocalHost(host: string): boolean {
   const version = isIP(host);

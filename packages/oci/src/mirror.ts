@@ -139,7 +139,7 @@ export function serveMirror(options: MirrorOptions): Server {
   return createServer((request, response) => {
     serve(request, response).catch((error: Error) => {
       if (response.headersSent) return response.destroy();
-      const [status, headers] = statusOf(error, request.headers.authorization !== undefined);
+      const [status, headers] = toHttpStatus(error, request.headers.authorization !== undefined);
       // containerd reports the status line to the user, but not the body.
       response.writeHead(status, error.message.replace(/[^\x20-\x7e]/g, " "), headers).end();
     });
@@ -171,7 +171,7 @@ function send(
  * Challenges for credentials only if the upstream registry denies access without them, because most
  * images need none.
  */
-function statusOf(error: Error, withCredentials: boolean): [number, Record<string, string>] {
+function toHttpStatus(error: Error, withCredentials: boolean): [number, Record<string, string>] {
   const kind = error instanceof ImageError ? error.kind : "unavailable";
   if (kind === "not-found") return [404, {}];
   if (kind === "denied") {

@@ -5,7 +5,7 @@ import { lstatIfExists } from "./symlinks.ts";
 
 const SET_IDS = 0o6000;
 
-const modeOf = (header: Header): number => (header.mode ?? 0o755) & 0o7777;
+const getFileMode = (header: Header): number => (header.mode ?? 0o755) & 0o7777;
 
 /**
  * Sets the owners and permissions of a layer's files.
@@ -31,7 +31,7 @@ export class Owners {
       if (this.canDefer && (uid !== 0 || gid !== 0)) this.deferred.set(path, header);
     }
     // Must follow chown, which clears the setuid bit.
-    if (header.type !== "symlink") chmodSync(path, modeOf(header));
+    if (header.type !== "symlink") chmodSync(path, getFileMode(header));
   }
 
   /**
@@ -48,9 +48,11 @@ export class Owners {
     const owners = Map.groupBy(files, ([, { uid, gid }]) => `${uid}:${gid}`);
     for (const [owner, some] of owners) await runOnFiles(["chown", "-h", owner], some);
     const special = files.filter(
-      ([, header]) => header.type !== "symlink" && modeOf(header) & SET_IDS,
+      ([, header]) => header.type !== "symlink" && getFileMode(header) & SET_IDS,
     );
-    for (const [mode, some] of Map.groupBy(special, ([, header]) => modeOf(header).toString(8))) {
+    for (const [mode, some] of Map.groupBy(special, ([, header]) =>
+      getFileMode(header).toString(8),
+    )) {
       await runOnFiles(["chmod", mode], some);
     }
   }

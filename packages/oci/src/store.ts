@@ -57,7 +57,7 @@ const layerDirName = (digest: string): string =>
   Buffer.from(digest.replace(/^sha256:/, ""), "hex")
     .subarray(0, 16)
     .toString("base64url");
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
+const hashText = (text: string): string => createHash("sha256").update(text).digest("hex");
 /** Keeps other users of the host out, because a layer may contain setuid root binaries. */
 const PRIVATE = 0o700;
 
@@ -254,7 +254,7 @@ export class ImageStore {
    * `stateDir` exists. Idempotent.
    */
   addReader(usesDir: string, stateDir: string): void {
-    const file = join(this.dir, "readers", `${hashOf(usesDir)}.json`);
+    const file = join(this.dir, "readers", `${hashText(usesDir)}.json`);
     if (!existsSync(file)) this.write(file, { usesDir, stateDir } satisfies Reader);
   }
 
@@ -307,7 +307,7 @@ export class ImageStore {
   }
 
   private mask(below: readonly string[], { diffId, opaque }: LayerRecord): string | undefined {
-    const name = layerDirName(hashOf([diffId, ...below].join()));
+    const name = layerDirName(hashText([diffId, ...below].join()));
     const dir = this.ensurePath("layers", name);
     if (existsSync(`${dir}.json`)) return name;
     const fresh = `${dir}.${WRITER}.new`;
@@ -358,7 +358,7 @@ export class ImageStore {
   }
 
   private fileOf(name: string): string {
-    return join(this.dir, "images", `${hashOf(canonicalName(name))}.json`);
+    return join(this.dir, "images", `${hashText(canonicalName(name))}.json`);
   }
 
   private records(kind: "images" | "uses" | "readers"): string[] {

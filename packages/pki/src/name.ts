@@ -35,7 +35,7 @@ const OIDS_OF_ADDRESS = ["2.5.4.6", "2.5.4.8", "2.5.4.7", "2.5.4.9", "2.5.4.17"]
 const OID_UNIT = "2.5.4.11";
 const OID_SERIAL_NUMBER = "2.5.4.5";
 
-const attributesOf = (name: Name, type: string): AttributeTypeAndValue[] =>
+const findAttributes = (name: Name, type: string): AttributeTypeAndValue[] =>
   [...name].flatMap((relative) => [...relative]).filter((attribute) => attribute.type === type);
 
 /**
@@ -50,11 +50,11 @@ export function encodeName(
   const text = (type: string, utf8String: string) =>
     new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String }) });
   const attributes = [
-    ...OIDS_OF_ADDRESS.flatMap((type) => attributesOf(requested, type)),
+    ...OIDS_OF_ADDRESS.flatMap((type) => findAttributes(requested, type)),
     ...organizations.map((organization) => text(OID_ORGANIZATION, organization)),
-    ...attributesOf(requested, OID_UNIT),
+    ...findAttributes(requested, OID_UNIT),
     ...(commonName === "" ? [] : [text(OID_COMMON_NAME, commonName)]),
-    ...attributesOf(requested, OID_SERIAL_NUMBER),
+    ...findAttributes(requested, OID_SERIAL_NUMBER),
   ];
   return new Name(attributes.map((attribute) => new RelativeDistinguishedName([attribute])));
 }
@@ -65,7 +65,7 @@ export function encodeName(
  */
 export function decodeName(name: Name): Required<Subject> {
   const texts = (type: string) =>
-    attributesOf(name, type).map(({ value }) => {
+    findAttributes(name, type).map(({ value }) => {
       const text =
         value.utf8String ??
         value.printableString ??

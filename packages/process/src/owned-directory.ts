@@ -33,14 +33,14 @@ export class ForeignDirectoryError extends Error {
  */
 const LOST_AND_FOUND = "lost+found";
 
-const entriesOf = (path: string): string[] =>
+const listEntries = (path: string): string[] =>
   readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
 
 /** @throws Node's system error if the directory can't be read */
 export function readOwnership(path: string, kind: DirectoryKind): Ownership {
   let names: string[];
   try {
-    names = entriesOf(path);
+    names = listEntries(path);
   } catch (error) {
     if (hasErrorCode(error, "ENOENT")) return "unused";
     if (hasErrorCode(error, "ENOTDIR")) return "foreign";
@@ -72,7 +72,9 @@ export async function removeOwnedDirectory(path: string, kind: DirectoryKind): P
   if (ownership === "unused") return;
   if (ownership === "foreign") throw new ForeignDirectoryError(path, kind);
 
-  for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));
+  for (const name of listEntries(path)) {
+    if (name !== kind.marker) await removeTree(join(path, name));
+  }
   rmSync(join(path, kind.marker), { force: true });
   // The directory itself stays if it is a mount point, or if this user can't change its parent.
   unlessErrorCode(["ENOENT", "EBUSY", "ENOTEMPTY", "EACCES", "EPERM", "EROFS"], () =>

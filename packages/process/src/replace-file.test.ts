@@ -36,7 +36,7 @@ test("a failure keeps the old file and leaves no temporary file", () => {
  * Returns the calls of fsync and rename that a function makes. It runs in another process, whose
  * `node:fs` can be patched.
  */
-function diskCallsOf(name: string): string[] {
+function traceDiskCalls(name: string): string[] {
   const script = `
     import fs from "node:fs";
     import { syncBuiltinESMExports } from "node:module";
@@ -59,9 +59,9 @@ function diskCallsOf(name: string): string[] {
 }
 
 test("the content is on disk before the rename, and the rename before the call returns", () => {
-  assert.deepEqual(diskCallsOf("replaceFile"), ["fsync 4 bytes", "rename", "fsync directory"]);
+  assert.deepEqual(traceDiskCalls("replaceFile"), ["fsync 4 bytes", "rename", "fsync directory"]);
 });
 
 test("a volatile file isn't fsynced", () => {
-  assert.deepEqual(diskCallsOf("replaceVolatileFile"), ["rename"]);
+  assert.deepEqual(traceDiskCalls("replaceVolatileFile"), ["rename"]);
 });

@@ -99,7 +99,7 @@ function leader(term: number, entries: Entry[] = []): RawNode {
   return node;
 }
 
-const logOf = (node: RawNode) =>
+const describeLog = (node: RawNode) =>
   Array.from({ length: node.log.lastIndex - 1 }, (_, i) => `${i + 2}/${node.log.termAt(i + 2)}`);
 
 test("RequestVote 1: a candidate with an older term is rejected and learns the newer one (§5.1)", () => {
@@ -162,19 +162,19 @@ test("AppendEntries 2: entries are rejected if the previous entry is missing (§
     true,
     "another term there",
   );
-  assert.deepEqual(logOf(node), ["2/1"]);
+  assert.deepEqual(describeLog(node), ["2/1"]);
 });
 
 test("AppendEntries 3 and 4: conflicting entries and all later ones are removed, and new ones are added (§5.3)", () => {
   const node = member(2, [entry(2, 1), entry(3, 1), entry(4, 1)]);
   step(node, append(3, 2, 1, [entry(3, 3)]));
-  assert.deepEqual(logOf(node), ["2/1", "3/3"]);
+  assert.deepEqual(describeLog(node), ["2/1", "3/3"]);
 });
 
 test("AppendEntries 3: matching entries stay even if the message ends before them, because a late copy must not shorten the log", () => {
   const node = member(2, [entry(2, 1), entry(3, 2), entry(4, 2)]);
   step(node, append(2, 1, 1, [entry(2, 1)]));
-  assert.deepEqual(logOf(node), ["2/1", "3/2", "4/2"]);
+  assert.deepEqual(describeLog(node), ["2/1", "3/2", "4/2"]);
 });
 
 test("AppendEntries 5: the commit index follows the leader's, but only up to the entries that this message confirms", () => {
@@ -290,7 +290,7 @@ test("leaders never overwrite or remove their own entries (leader append-only, �
     hintIndex: 1,
     hintTerm: 1,
   });
-  assert.deepEqual(logOf(node), ["2/2", "3/3", "4/3"]);
+  assert.deepEqual(describeLog(node), ["2/2", "3/3", "4/3"]);
 });
 
 test("a write of entries that were replaced doesn't count, even if a later leader brings the same entries back", () => {
@@ -380,7 +380,7 @@ test("snapshots: a newer one replaces the log, and an older one changes nothing 
 test("snapshots: if one agrees with the log, the entries after it are kept (figure 13, rule 6)", () => {
   const node = member(2, [entry(2, 1), entry(3, 2), entry(4, 2)]);
   step(node, { type: "snapshot", term: 2, snapshot: { index: 3, term: 2, conf } });
-  assert.deepEqual(logOf(node), ["2/1", "3/2", "4/2"]);
+  assert.deepEqual(describeLog(node), ["2/1", "3/2", "4/2"]);
   assert.equal(node.log.committed, 3);
 });
 

@@ -54,7 +54,7 @@ export function* listEntries<T extends EntryType>(
   type: T,
 ): Generator<[Key<T>, EntryTypes[T]]> {
   // The start of the key ensures that the entry has the type that belongs to it. Comparing it is
-  // much faster than typeOf().
+  // much faster than getEntryType().
   const start = `${type}/`;
   for (const [key, entry] of table) {
     if (key.startsWith(start)) yield [key as Key<T>, entry as EntryTypes[T]];

@@ -76,7 +76,7 @@ export class Segments {
    */
   async around(at: number): Promise<string[]> {
     const segment = this.known.findLast(({ start }) => start <= at) ?? this.known[0];
-    return segment ? linesOf(await this.files.read(segment.start)) : [];
+    return segment ? splitCompleteLines(await this.files.read(segment.start)) : [];
   }
 
   /** Yields the lines of all files with lines from this time, newest file first. */
@@ -87,7 +87,7 @@ export class Segments {
       if (end < from) return;
       // The file may have been removed in the meantime, because newer ones needed its space.
       // One that is damaged is skipped too, so that the rest of the recording stays readable.
-      yield linesOf(await this.files.read(segment.start).catch(() => ""));
+      yield splitCompleteLines(await this.files.read(segment.start).catch(() => ""));
     }
   }
 
@@ -143,7 +143,7 @@ export class Segments {
   }
 }
 
-function linesOf(text: string): string[] {
+function splitCompleteLines(text: string): string[] {
   const lines = text.split("\n");
   lines.pop(); // what comes after the last line break is empty or incomplete
   return lines;

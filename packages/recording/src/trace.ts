@@ -75,13 +75,13 @@ export function traceRequest(
   // Consequences of pods that were created in time may come later than the next write.
   for (const event of events) {
     if (event.at >= received) {
-      steps.push(...stepsOf(event, pods, subject, attributed.includes(event), table));
+      steps.push(...toTraceSteps(event, pods, subject, attributed.includes(event), table));
     }
   }
   return { request, steps: steps.sort((a, b) => a.at - b.at) };
 }
 
-function stepsOf(
+function toTraceSteps(
   event: ClusterEvent,
   pods: ReadonlySet<Key>,
   subject: string,

@@ -7,15 +7,15 @@ interface Kubeconfig {
   clusters: { cluster: Record<string, unknown> }[];
 }
 
-const clusterOf = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clusters[0]!.cluster;
+const parseCluster = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clusters[0]!.cluster;
 
 /** Returns the port of the API server. */
 export const getPort = (kubeconfig: string): number =>
-  Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
+  Number(new URL(String(parseCluster(kubeconfig)["server"])).port);
 
 /** Returns the cluster's CA certificate as PEM. */
 export const getCaCertificate = (kubeconfig: string): string =>
-  Buffer.from(String(clusterOf(kubeconfig)["certificate-authority-data"]), "base64").toString();
+  Buffer.from(String(parseCluster(kubeconfig)["certificate-authority-data"]), "base64").toString();
 
 /**
  * Returns the kubeconfig with a different server address. Docker may run on a remote host that

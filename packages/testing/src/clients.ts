@@ -83,12 +83,12 @@ export function findKubectl(): string | undefined {
  * @param version by default, any version will do
  */
 export const kubectl = (version?: string): string =>
-  version ? clientOf(version, "kubectl") : (findKubectl() ?? clientOf(NEWEST, "kubectl"));
+  version ? ensureClient(version, "kubectl") : (findKubectl() ?? ensureClient(NEWEST, "kubectl"));
 
 /** Returns the path of the real Helm 4. */
-export const helm = (): string => clientOf(NEWEST, "helm");
+export const helm = (): string => ensureClient(NEWEST, "helm");
 
-function clientOf(version: string, name: "kubectl" | "helm"): string {
+function ensureClient(version: string, name: "kubectl" | "helm"): string {
   const dir = join(CACHE_DIR, version);
   if (!existsSync(dir)) install(version, dir);
   return join(dir, name, name);

@@ -11,7 +11,7 @@ const BINARY = findFirefox();
 /** Why tests with Firefox are skipped, or false. */
 export const noFirefox = BINARY ? false : "needs firefox";
 
-const textOf = (expression: string) =>
+const buildTextExpression = (expression: string) =>
   `Promise.resolve(${expression}).then((value) => String(value ?? ""))`;
 
 /** A tab of Firefox. */
@@ -94,7 +94,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
   const evaluateIn = async (where: string, expression: string) => {
     const options = { target: { context: where }, awaitPromise: true };
     const { result, exceptionDetails } = await call("script.evaluate", {
-      expression: textOf(expression),
+      expression: buildTextExpression(expression),
       ...options,
     });
     if (exceptionDetails) throw new Error(exceptionDetails.text);

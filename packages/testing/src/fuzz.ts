@@ -84,7 +84,7 @@ export function fuzz(
     fc.property(generateDamagedBytes(valid), (bytes) => {
       const from = performance.now();
       try {
-        const size = sizeOf(read(bytes));
+        const size = estimateSize(read(bytes));
         assert.ok(size <= (bytes.length + 20) * maxGrowth, `${bytes.length} bytes became ${size}`);
       } catch (error) {
         assert.ok(errors.includes((error as Error).name), `${(error as Error).stack}`);
@@ -96,11 +96,11 @@ export function fuzz(
 }
 
 /** Estimates the size of a value: its bytes and characters, and a few more for every object. */
-function sizeOf(value: unknown): number {
+function estimateSize(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (value instanceof Uint8Array) return value.length;
   if (typeof value !== "object" || value === null) return 8;
   let size = 16;
-  for (const item of Object.values(value)) size += sizeOf(item);
+  for (const item of Object.values(value)) size += estimateSize(item);
   return size;
 }

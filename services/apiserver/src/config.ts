@@ -128,7 +128,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     securePort: flags["secure-port"],
     grpcPort: flags["grpc-port"],
     advertiseAddress,
-    tls: await tlsOf(deps, flags, [advertiseAddress, addressAt(serviceCidrs[0]!, 1)]),
+    tls: await loadTlsConfig(deps, flags, [advertiseAddress, addressAt(serviceCidrs[0]!, 1)]),
     tokenFile: await file(flags["token-auth-file"]),
     authentication: await authenticationSettings(flags),
     privileged: flags["allow-privileged"],
@@ -165,7 +165,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     watchTerminationMs: flags["shutdown-watch-termination-grace-period"],
     routesToEndpoints: flags["enable-aggregator-routing"],
     fairness: flags["enable-priority-and-fairness"],
-    encryption: await encryptionOf(flags),
+    encryption: await loadEncryption(flags),
     audit: await auditConfig(flags, deps.clock),
     aggregation: {
       proxy: await pem({
@@ -198,7 +198,7 @@ type ParsedFlags = Flags<typeof FLAGS>;
  * Returns the server's TLS configuration.
  * @param addresses those by which other hosts and pods reach this server
  */
-async function tlsOf(
+async function loadTlsConfig(
   deps: BaseDeps,
   flags: ParsedFlags,
   addresses: string[],
@@ -216,7 +216,7 @@ async function tlsOf(
   return { files, texts: await Certificates.read(files), policy: readTlsPolicy(flags) };
 }
 
-async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
+async function loadEncryption(flags: ParsedFlags): Promise<Config["encryption"]> {
   const path = flags["encryption-provider-config"];
   const reload = flags["encryption-provider-config-automatic-reload"];
   if (path === undefined) {

@@ -126,7 +126,7 @@ export class Forwarder {
 
           this.deps.metrics.forwarded(
             server,
-            rcodeOf(reply),
+            readRcode(reply),
             (this.deps.clock.monotonic() - startMs) / 1000,
           );
           this.unhealthyUntil.delete(server);
@@ -166,7 +166,7 @@ function withId(reply: Buffer, query: Buffer): Buffer {
   return copy;
 }
 
-const rcodeOf = (reply: Buffer): string =>
+const readRcode = (reply: Buffer): string =>
   ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ??
   "other";
 

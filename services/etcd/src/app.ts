@@ -135,7 +135,7 @@ export async function createEtcd(
     const listener = new Listener(router, handlers, serverTls(url, tls, log), {
       transport: hotPathTransport(),
     });
-    const { host, port } = addressOf(url);
+    const { host, port } = parseAddress(url);
     await listener.listen(port, host);
     listeners.push(listener);
   };
@@ -149,7 +149,7 @@ export async function createEtcd(
   for (const url of config.listenMetricsUrls) {
     const server = createServer(http);
     new ConnectionLimiter(server);
-    const { host, port } = addressOf(url);
+    const { host, port } = parseAddress(url);
     await new Promise<void>((resolve, reject) =>
       server.once("error", reject).listen(port, host, resolve),
     );
@@ -174,7 +174,7 @@ export async function createEtcd(
   };
 }
 
-function addressOf(url: string): { host: string; port: number } {
+function parseAddress(url: string): { host: string; port: number } {
   const { hostname, port } = new URL(url);
   // Go prefers the IPv4 address of this name, and etcdctl calls 127.0.0.1 by default. Node may
   // choose ::1.

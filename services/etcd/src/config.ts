@@ -72,14 +72,14 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
     quotaBytes: f["quota-backend-bytes"] === 0 ? DEFAULT_QUOTA_BYTES : f["quota-backend-bytes"],
     maxTxnOps: f["max-txn-ops"],
     maxRequestBytes: f["max-request-bytes"],
-    compaction: compactionOf(f["auto-compaction-mode"], f["auto-compaction-retention"]),
+    compaction: parseCompaction(f["auto-compaction-mode"], f["auto-compaction-retention"]),
     progressNotifyMs: f["experimental-watch-progress-notify-interval"],
     leaseReads: f["experimental-lease-reads"],
     authToken: parseTokenSpec(f["auth-token"]),
     authTokenTtlSeconds: f["auth-token-ttl"],
-    passwordCost: costOf(f["bcrypt-cost"]),
+    passwordCost: checkBcryptCost(f["bcrypt-cost"]),
     clientCertAuth: f["client-cert-auth"],
-    clientTls: tlsOf(
+    clientTls: parseTlsFlags(
       "",
       f["cert-file"],
       f["key-file"],
@@ -87,7 +87,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       f["client-cert-auth"],
       policy,
     ),
-    peerTls: tlsOf(
+    peerTls: parseTlsFlags(
       "peer-",
       f["peer-cert-file"],
       f["peer-key-file"],
@@ -104,7 +104,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
  * Validates and returns the value of --bcrypt-cost.
  * @throws FlagError
  */
-function costOf(cost: number): number {
+function checkBcryptCost(cost: number): number {
   if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST) {
     throw new FlagError(
       `--bcrypt-cost must be from ${MIN_BCRYPT_COST} to ${MAX_BCRYPT_COST}, not ${cost}`,
@@ -113,7 +113,7 @@ function costOf(cost: number): number {
   return cost;
 }
 
-function tlsOf(
+function parseTlsFlags(
   prefix: string,
   cert: string,
   key: string,
@@ -143,7 +143,7 @@ function tlsOf(
  * for "revision" a number of revisions.
  * @throws FlagError
  */
-function compactionOf(mode: string, retention: string): EtcdConfig["compaction"] {
+function parseCompaction(mode: string, retention: string): EtcdConfig["compaction"] {
   if (mode !== "periodic" && mode !== "revision") {
     throw new FlagError(`--auto-compaction-mode must be "periodic" or "revision", not "${mode}"`);
   }

@@ -21,7 +21,7 @@ type Check = { name: string; run: (done: (failure: string | undefined) => void) 
  */
 export function httpApi(deps: HttpDeps): RequestListener {
   const { replica } = deps;
-  const checks = checksOf(deps);
+  const checks = createChecks(deps);
   return (request, response) => {
     const url = URL.parse(request.url ?? "/", "http://localhost");
     if (!url) return send(response, 400, "text/plain; charset=utf-8", "400 Bad Request\n");
@@ -78,7 +78,7 @@ export function httpApi(deps: HttpDeps): RequestListener {
   }
 }
 
-function checksOf({
+function createChecks({
   replica,
   after,
 }: HttpDeps): Record<"corruption" | "serializable" | "linearizable", Check> {

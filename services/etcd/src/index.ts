@@ -45,7 +45,7 @@ export async function startEtcd(flags: EtcdFlags, options: EtcdOptions = {}): Pr
     "listen-peer-urls": [peer!],
     "initial-advertise-peer-urls": [peer!],
   };
-  const parsed = parseFlags(FLAGS, argumentsOf({ ...defaults, ...flags }));
+  const parsed = parseFlags(FLAGS, toArguments({ ...defaults, ...flags }));
   const config = buildEtcdConfig(parsed);
   const failed = options.failed ?? crash;
   const exit = (reason: string, cause?: Error) =>
@@ -66,7 +66,7 @@ const crash = (error: Error): void =>
     throw error;
   });
 
-const argumentsOf = (flags: EtcdFlags): string[] =>
+const toArguments = (flags: EtcdFlags): string[] =>
   Object.entries(flags)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${Array.isArray(value) ? value.join(",") : value}`);

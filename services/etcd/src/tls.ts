@@ -30,7 +30,7 @@ export class Certificates {
   constructor(files: TlsFiles, log: Logger) {
     this.files = files;
     this.log = log;
-    this.stamp = stampOf(files);
+    this.stamp = fingerprintFiles(files);
     this.loaded = load(files);
   }
 
@@ -45,7 +45,7 @@ export class Certificates {
    * on.
    */
   refresh(): boolean {
-    const stamp = stampOf(this.files);
+    const stamp = fingerprintFiles(this.files);
     if (stamp === this.stamp) return false;
     this.stamp = stamp;
     try {
@@ -63,7 +63,7 @@ export class Certificates {
 }
 
 /** Returns a fingerprint that changes whenever one of the files is replaced or rewritten. */
-function stampOf({ cert, key, ca }: TlsFiles): string {
+function fingerprintFiles({ cert, key, ca }: TlsFiles): string {
   return [cert, key, ca]
     .map((path) => {
       const s =

@@ -65,7 +65,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     pending = undefined;
 
     const startMs = clock.monotonic();
-    const zone = zoneOf(node.lister.get(config.nodeName));
+    const zone = getZone(node.lister.get(config.nodeName));
     const nodeInfo = {
       nodeName: config.nodeName,
       nodePortAddresses: deps.nodePortAddresses(),
@@ -127,7 +127,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       unsubscribe.push(
         node.subscribe({
           add: scheduleSync,
-          update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync(),
+          update: (next, old) => getZone(next) !== getZone(old) && scheduleSync(),
         }),
       );
 
@@ -150,5 +150,5 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   };
 }
 
-const zoneOf = (node: Node | undefined): string | undefined =>
+const getZone = (node: Node | undefined): string | undefined =>
   node?.metadata.labels?.["topology.kubernetes.io/zone"];

@@ -47,7 +47,7 @@ export function planRules(
     if (!proxied(service)) continue;
     const serviceSlices =
       slicesOf.get(`${service.metadata.namespace}/${service.metadata.name}`) ?? [];
-    for (const rule of rulesOf(service, serviceSlices, node, internalClients)) {
+    for (const rule of generateRules(service, serviceSlices, node, internalClients)) {
       if (!rules.has(rule.key)) rules.set(rule.key, rule);
     }
   }
@@ -67,7 +67,7 @@ function proxied(service: Service): boolean {
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }
 
-function* rulesOf(
+function* generateRules(
   service: Service,
   slices: readonly EndpointSlice[],
   node: NodeInfo,

@@ -58,7 +58,7 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
 
   const cache = new Cache();
   const nominations = new PodNominator();
-  const queue = new SchedulingQueue(deps, retriesOf(profiles), backoff);
+  const queue = new SchedulingQueue(deps, createRetryPredicate(profiles), backoff);
   const metrics = createMetrics(() => queue.sizes());
 
   const running = new Map(
@@ -115,7 +115,9 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
  * Returns a function that says whether a cluster event may make a pod schedulable that a plugin has
  * rejected.
  */
-function retriesOf(profiles: readonly Profile[]): (plugin: string, event: ClusterEvent) => boolean {
+function createRetryPredicate(
+  profiles: readonly Profile[],
+): (plugin: string, event: ClusterEvent) => boolean {
   const plugins = profiles.flatMap((profile) => profile.plugins);
   const retryEvents = new Map(
     plugins.map(({ plugin }) => [plugin.name, new Set<ClusterEvent>(plugin.retryOn)]),

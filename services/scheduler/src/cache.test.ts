@@ -5,9 +5,9 @@ import type { NodeInfo, Snapshot } from "@flotilla/api/scheduling/index.ts";
 import { randomInt, seededRandom } from "@flotilla/base";
 import { Cache } from "./cache.ts";
 
-const podsOf = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) => pod);
+const listPods = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) => pod);
 const counted = (nodes: readonly NodeInfo[], matches: (pod: Pod) => boolean) =>
-  nodes.map((node) => podsOf(node).filter(matches).length);
+  nodes.map((node) => listPods(node).filter(matches).length);
 
 /** Compares what the snapshot reads from its index with a visit to each node. */
 function checkIndex(snapshot: Snapshot): void {

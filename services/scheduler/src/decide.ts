@@ -110,14 +110,14 @@ function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const postFilter = () =>
     first.map(({ instance }) => instance.postFilter?.()).filter((result) => result !== undefined);
   const withNominated = cycle.snapshot.copies.filter(({ nominated }) => nominated.size > 0);
-  const firstVerdict = filtersOf(first);
+  const firstVerdict = combineFilters(first);
   if (withNominated.length === 0) {
     return { running: first, nodes: cycle.snapshot.nodes, verdictOn: firstVerdict, postFilter };
   }
   const copies = new Map(withNominated.map((node) => [node, node.without(node.nominated)]));
   const snapshot = cycle.snapshot.replace(copies);
   const running = begin({ ...cycle, snapshot });
-  const secondVerdict = filtersOf(running);
+  const secondVerdict = combineFilters(running);
   const views = new Map(
     [...copies].map(([node, without]) => [node.name, { withNominated: node, without }]),
   );
@@ -165,7 +165,7 @@ type Verdict = { rejection: Rejection; plugin: string } | { why: string } | unde
  * Returns a function that runs the filters on a node. Most plugins have nothing to check for a
  * given pod, and are left out here once.
  */
-function filtersOf(running: readonly Running[]): (node: NodeInfo) => Verdict {
+function combineFilters(running: readonly Running[]): (node: NodeInfo) => Verdict {
   const allowLists = running
     .map(({ plugin, instance: { nodeNames } }) =>
       nodeNames ? { plugin: plugin.name, nodeNames } : undefined,

@@ -4,7 +4,7 @@ import { Nodes, PersistentVolumeClaims, Pods, StorageClasses } from "@flotilla/a
 import { requesting, setUp } from "./testing/harness.ts";
 
 const namespace = "default";
-const podOf = (s: ReturnType<typeof setUp>, name: string) =>
+const getPod = (s: ReturnType<typeof setUp>, name: string) =>
   s.api.all(Pods).find(({ metadata }) => metadata.name === name)!;
 
 /**
@@ -18,7 +18,7 @@ async function preempting(t: TestContext) {
   await s.start();
   await s.pod("boss", { priority: 9, ...requesting("2") }, { app: "boss" });
   await s.pass();
-  assert.equal(podOf(s, "boss").status?.nominatedNodeName, "w1");
+  assert.equal(getPod(s, "boss").status?.nominatedNodeName, "w1");
   return s;
 }
 
@@ -39,7 +39,7 @@ test("a pod loses its nomination when the node can no longer fit it, and others 
     body: { spec: { taints: [{ key: "no", effect: "NoSchedule" }] } },
   });
   await s.pass(5_000);
-  assert.equal(podOf(s, "boss").status?.nominatedNodeName, undefined);
+  assert.equal(getPod(s, "boss").status?.nominatedNodeName, undefined);
   assert.equal(s.where()["small"], "w1");
 });
 
@@ -82,7 +82,7 @@ test("a pod that terminates for another reason is not marked as preempted, and d
   );
   await s.start();
   const isMarked = (name: string) =>
-    podOf(s, name).status?.conditions?.some(({ type }) => type === "DisruptionTarget") ?? false;
+    getPod(s, name).status?.conditions?.some(({ type }) => type === "DisruptionTarget") ?? false;
   assert.deepEqual([isMarked("leaving"), isMarked("victim")], [false, true]);
 });
 
@@ -122,7 +122,7 @@ test("a pod that is nominated while its volume is created counts once on its nod
     ...requesting("1"),
   });
   await s.pass();
-  assert.equal(podOf(s, "waiting").status?.nominatedNodeName, "w1");
+  assert.equal(getPod(s, "waiting").status?.nominatedNodeName, "w1");
   for (const name of ["second", "third"]) await s.pod(name, requesting("1"));
   await s.pass();
   assert.deepEqual(s.where(), { waiting: "", second: "w1", third: "" });

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling/index.ts";
+import { combineReservations, podKey, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import type { ReservedBy } from "./decide.ts";
 
 /**
@@ -23,7 +23,7 @@ export class PreBinds {
     this.running.set(podKey(pod), preemption);
     try {
       await nominationWrite;
-      await allOf(reservations.map(withPluginName)).commit(preemption.signal);
+      await combineReservations(reservations.map(withPluginName)).commit(preemption.signal);
       preemption.signal.throwIfAborted();
     } finally {
       this.running.delete(podKey(pod));

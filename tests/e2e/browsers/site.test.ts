@@ -43,7 +43,7 @@ const CLICK = `(() => {
   return button !== undefined;
 })()`;
 
-const stateOf = (tab: Tab, node: string) =>
+const readNodeState = (tab: Tab, node: string) =>
   tab.evaluate(`document.querySelector("[data-node=${node}]").dataset.state`);
 
 /** Exposes the page's Web Worker, so that the test can query the cluster. */
@@ -122,12 +122,12 @@ for (const browser of ["chromium", "firefox"] as const) {
       await click(second, "Stop");
       await eventually(
         "worker1 is off",
-        async () => (await stateOf(second, "worker1")) === "dead",
+        async () => (await readNodeState(second, "worker1")) === "dead",
         TIMEOUT_MS,
       );
 
       assert.deepEqual(
-        [await stateOf(tab, "worker1"), await leaderIn(tab)],
+        [await readNodeState(tab, "worker1"), await leaderIn(tab)],
         ["running", leaders[0]],
       );
     });

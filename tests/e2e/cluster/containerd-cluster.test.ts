@@ -118,7 +118,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     const cgroups = existsSync("/sys/fs/cgroup/cgroup.controllers")
       ? "/sys/fs/cgroup"
       : "/sys/fs/cgroup/cpu";
-    const ours = () => pidsOf((command) => command.includes(cluster.home));
+    const ours = () => findPids((command) => command.includes(cluster.home));
     const pids = ours();
     assert.ok(pids.length > 0);
     await cluster.flotilla(["down"]);
@@ -143,7 +143,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
  * Returns the processes whose command line matches. containerd's shims have its socket path in
  * theirs.
  */
-function pidsOf(predicate: (command: string) => boolean): number[] {
+function findPids(predicate: (command: string) => boolean): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
     .filter((pid) => {

@@ -48,7 +48,7 @@ test("members reload rotated server and peer certificates without a restart", as
   try {
     await waitForEachMember(before);
     await before[0]!.put("a", "1");
-    assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
+    assert.equal(await fetchIssuer(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
     await assert.rejects(after[0]!.put("a", "2"), "the new CA is not trusted yet");
     const logs = () =>
       cluster.members
@@ -64,7 +64,7 @@ test("members reload rotated server and peer certificates without a restart", as
     install(certificate(next));
     for (const m of cluster.members) {
       for (const url of [m.clientUrl, m.peerUrl]) {
-        assert.equal(await issuerOf(url, certificate(old)), "new-ca", url);
+        assert.equal(await fetchIssuer(url, certificate(old)), "new-ca", url);
       }
     }
     writeFileSync(at("ca.crt"), next.cert);
@@ -86,7 +86,7 @@ test("members reload rotated server and peer certificates without a restart", as
     for (const c of after) await until(async () => assert.equal(await c.value("a", true), "6"));
     // If only the certificate is replaced but not the key, the old pair stays in use.
     writeFileSync(at("tls.crt"), certificate(next).cert);
-    assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(next)), "new-ca");
+    assert.equal(await fetchIssuer(cluster.members[0]!.clientUrl, certificate(next)), "new-ca");
   } finally {
     for (const c of [...before, ...after]) c.close();
     await cluster.destroy();
@@ -95,7 +95,7 @@ test("members reload rotated server and peer certificates without a restart", as
 });
 
 /** Returns the issuer of the certificate that the server at this address uses. */
-function issuerOf(url: string, clientPair: KeyPair): Promise<string> {
+function fetchIssuer(url: string, clientPair: KeyPair): Promise<string> {
   const { hostname: host, port } = new URL(url);
   return new Promise((resolve, reject) => {
     const socket = connect(

@@ -35,7 +35,7 @@ const byNumber = (a: string, b: string) => Number.parseInt(a, 10) - Number.parse
 
 /** The output of each session's steps, by version. */
 const printed = new Map<string, Map<string, string[]>>();
-const nameOf = (file: string) => file.replace(/\.txt$/, "");
+const getTranscriptName = (file: string) => file.replace(/\.txt$/, "");
 const files = readdirSync(SESSIONS).sort(byNumber);
 
 describe("kubectl sessions", { concurrency: 1 }, () => {
@@ -70,7 +70,7 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
       }
     });
   };
-  const names = files.map(nameOf);
+  const names = files.map(getTranscriptName);
   describe("concurrent sessions", { concurrency: CONCURRENCY }, () =>
     names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add),
   );
@@ -79,7 +79,7 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
 
 function rewrite(file: string): void {
   const path = join(SESSIONS, file);
-  writeTranscript(path, readTranscript(path), printed.get(nameOf(file))!);
+  writeTranscript(path, readTranscript(path), printed.get(getTranscriptName(file))!);
 }
 
 /** Replays a session with one kubectl version, and compares the output with the recording. */

@@ -25,7 +25,7 @@ import {
 } from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
-const stateOf = async (node: string) => {
+const fetchNodeState = async (node: string) => {
   const { nodes } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as {
     nodes: { name: string; state: string }[];
   };
@@ -69,7 +69,7 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
 
   test("Docker's commands power off, freeze and restart a node", async () => {
     await compose("kill", "cp2");
-    await eventually("cp2 is dead", async () => (await stateOf("cp2")) === "dead");
+    await eventually("cp2 is dead", async () => (await fetchNodeState("cp2")) === "dead");
     // A request that timed out may still have created the object.
     const write = () =>
       kubectl("create", "configmap", "meanwhile").catch((error) =>
@@ -77,7 +77,10 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
       );
     await eventually("kubectl still writes", write);
     await ok("docker", ["pause", `${PROJECT}_worker_2`]);
-    await eventually("worker2 is paused", async () => (await stateOf("worker2")) === "paused");
+    await eventually(
+      "worker2 is paused",
+      async () => (await fetchNodeState("worker2")) === "paused",
+    );
     await eventually("two nodes are not Ready", () => areReady(4), STARTUP_TIMEOUT_MS);
     await ok("docker", ["unpause", `${PROJECT}_worker_2`]);
     await compose("up", "-d");

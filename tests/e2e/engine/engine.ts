@@ -81,7 +81,14 @@ export class Engine {
     await eventually("the engine responds", () => this.run("docker", ["version"]));
 
     const forward = (child: ChildProcess, side: string) =>
-      this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.dir, ...ports]);
+      this.spawn([
+        ...buildNsenterPrefix(child),
+        process.execPath,
+        FORWARD,
+        side,
+        this.dir,
+        ...ports,
+      ]);
     forward(engine, "connect");
     forward(this.client, "listen");
   }
@@ -92,7 +99,7 @@ export class Engine {
    */
   run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
     const env = { DOCKER_HOST: this.host, HOME: this.dir, ...options.env };
-    const [program, ...nsenterArgs] = inNetworkOf(this.client!);
+    const [program, ...nsenterArgs] = buildNsenterPrefix(this.client!);
     return ok(program!, [...nsenterArgs, command, ...args], { ...options, env });
   }
 
@@ -101,7 +108,7 @@ export class Engine {
     const file = join(this.dir, "wrapper");
     writeFileSync(
       file,
-      `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`,
+      `#!/bin/sh\nexec ${buildNsenterPrefix(this.client!).join(" ")} ${program} "$@"\n`,
       { mode: 0o755 },
     );
     return file;
@@ -132,7 +139,10 @@ export class Engine {
   }
 }
 
-const inNetworkOf = ({ pid }: ChildProcess): string[] => ["nsenter", `--net=/proc/${pid}/ns/net`];
+const buildNsenterPrefix = ({ pid }: ChildProcess): string[] => [
+  "nsenter",
+  `--net=/proc/${pid}/ns/net`,
+];
 
 function removeCgroup(path: string): void {
   if (!existsSync(path)) return;

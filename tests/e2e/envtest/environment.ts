@@ -70,7 +70,7 @@ export async function startEnvironment(
     );
     servers.push(server);
     await until(
-      async () => server.process.exitCode !== null || (await statusOf(healthUrl)) === 200,
+      async () => server.process.exitCode !== null || (await fetchStatusCode(healthUrl)) === 200,
     );
     if (server.process.exitCode !== null) {
       throw new Error(`${name} exited: ${(await server.closed).output}`);
@@ -173,7 +173,7 @@ function writeCredentials(certDir: string, server: string): string {
   return join(certDir, "admin.kubecfg");
 }
 
-function statusOf(url: string): Promise<number | undefined> {
+function fetchStatusCode(url: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const { get } = url.startsWith("https:") ? https : http;
     get(url, { agent: false, rejectUnauthorized: false }, (response) =>

@@ -11,7 +11,7 @@ before(async () => {
   assets = await assetsIn(home);
 });
 
-const childrenOf = (pid: number | undefined) =>
+const listChildPids = (pid: number | undefined) =>
   readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
 
 test("test packages run in parallel, each with its own `flotilla envtest`", async (t) => {
@@ -19,7 +19,7 @@ test("test packages run in parallel, each with its own `flotilla envtest`", asyn
   const [first, second] = await Promise.all([start(), start()]);
   await first.kubectl("create", "namespace", "only-first");
   assert.doesNotMatch(await second.kubectl("get", "namespaces"), /only-first/);
-  assert.deepEqual(childrenOf(first.apiServer.process.pid), []);
+  assert.deepEqual(listChildPids(first.apiServer.process.pid), []);
 });
 
 test("FLOTILLA_ENVTEST_CONTROLLERS adds the named controllers, and the suite's own tokens still work", async (t) => {
@@ -100,8 +100,8 @@ test("all processes exit if the test binary is killed", { timeout: 300_000 }, as
     parent,
     env: { FLOTILLA_ENVTEST_CONTROLLERS: "namespace" },
   });
-  const [server] = childrenOf(apiServer.process.pid);
-  assert.equal(childrenOf(Number(server)).length, 1);
+  const [server] = listChildPids(apiServer.process.pid);
+  assert.equal(listChildPids(Number(server)).length, 1);
   for (const { process } of [etcd, apiServer]) process.kill("SIGKILL");
   await Promise.all([etcd.closed, apiServer.closed]);
 });

@@ -53,7 +53,7 @@ const EXPORT = {
   kind: "ServiceExport",
   metadata: { name: "web" },
 };
-const selectorOf = ({ apiVersion, kind, metadata: { name } }: typeof EXPORT) => ({
+const toSelector = ({ apiVersion, kind, metadata: { name } }: typeof EXPORT) => ({
   apiVersion,
   kind,
   name,
@@ -63,7 +63,7 @@ const PROPAGATION = {
   kind: "PropagationPolicy",
   metadata: { name: "web" },
   spec: {
-    resourceSelectors: [WEB, SERVICE, EXPORT].map(selectorOf),
+    resourceSelectors: [WEB, SERVICE, EXPORT].map(toSelector),
     placement: {
       replicaScheduling: {
         replicaSchedulingType: "Divided",
@@ -91,7 +91,7 @@ const OVERRIDE = {
   kind: "OverridePolicy",
   metadata: { name: "city" },
   spec: {
-    resourceSelectors: [selectorOf(WEB as unknown as typeof EXPORT)],
+    resourceSelectors: [toSelector(WEB as unknown as typeof EXPORT)],
     overrideRules: [city("madrid"), city("berlin")],
   },
 };

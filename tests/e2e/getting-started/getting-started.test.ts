@@ -27,7 +27,7 @@ const EXPECTED: [command: RegExp, output: RegExp][] = [
 ];
 
 /** Returns the lines of the code blocks in a section of the guide. */
-function commandsOf(heading: string): string[] {
+function readCommands(heading: string): string[] {
   const sections = readFileSync(join(ROOT, "docs/getting-started.md"), "utf8").split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   return [...section.matchAll(/^```\w*\n(.*?)^```/gms)].flatMap(([, block = ""]) =>
@@ -52,7 +52,7 @@ test("the commands of the getting started guide work on Linux", async (t) => {
   const shell = (command: string) =>
     ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeoutMs: 1_200_000 });
 
-  const [start, ...commands] = commandsOf("On Linux");
+  const [start, ...commands] = readCommands("On Linux");
   assert.equal(start, "npm start");
   for (const [pattern] of EXPECTED) {
     assert.ok(

@@ -35,7 +35,7 @@ export function missingBinaries(...binaries: string[]): string | false {
 const SOCKET = "/run/containerd/containerd.sock";
 const PAUSE = "registry.k8s.io/pause:3.10.2";
 /** The cgroup root of upstream's kubelet. All simulated hosts share one cgroup hierarchy. */
-const cgroupOf = ({ name }: Host): string => `flotilla-host-${name}-pods`;
+const getCgroupRoot = ({ name }: Host): string => `flotilla-host-${name}-pods`;
 const CONTROLLERS = [
   "cpu",
   "cpuacct",
@@ -66,11 +66,11 @@ restrict_oom_score_adj = true
 bin_dir = "${CNI_BIN}"
 END
 for controller in ${CONTROLLERS.join(" ")}; do
-  dir=/sys/fs/cgroup/$controller/${cgroupOf(host)}
+  dir=/sys/fs/cgroup/$controller/${getCgroupRoot(host)}
   [ -d /sys/fs/cgroup/$controller ] && mkdir -p $dir
   [ $controller = cpuset ] && for file in cpuset.cpus cpuset.mems; do cat /sys/fs/cgroup/cpuset/$file > $dir/$file; done
 done
-[ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${cgroupOf(host)}
+[ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${getCgroupRoot(host)}
 true`);
 
   background(host, "containerd", "exec containerd");
@@ -144,7 +144,7 @@ export async function kubeadm(host: Host, ...args: string[]): Promise<Result> {
   const patches = "/etc/kubeadm-patches";
   const cgroups = {
     cgroupDriver: "cgroupfs",
-    cgroupRoot: `/${cgroupOf(host)}`,
+    cgroupRoot: `/${getCgroupRoot(host)}`,
     failCgroupV1: false,
   };
   // Pods see changes of their ConfigMaps after this time, by default a minute.

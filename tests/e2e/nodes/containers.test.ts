@@ -69,7 +69,7 @@ const inPod = (script: string) =>
     "the pod runs",
     async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`,
   );
-const healthOf = async (container: string) =>
+const inspectHealth = async (container: string) =>
   (await docker("inspect", "--format={{.State.Health.Status}}", container)).trim();
 
 describe("nodes as containers", { concurrency: 1 }, () => {
@@ -184,7 +184,7 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     await compose("restart", "flotilla");
     await eventually(
       "it is healthy",
-      async () => (await healthOf(FLOTILLA)) === "healthy",
+      async () => (await inspectHealth(FLOTILLA)) === "healthy",
       STARTUP_TIMEOUT_MS,
     );
     assert.deepEqual(await component("kubelet-cp1"), before);

@@ -83,7 +83,7 @@ const WRITER = {
 
 const isOneAhead = (first: string, second: string) =>
   Number(second) > 0 && [0, 1].includes(Number(first) - Number(second));
-const pidOf = (...words: string[]) =>
+const findPid = (...words: string[]) =>
   allPids().find((pid) => words.every((word) => commandLine(pid).includes(`${word}\0`))) ??
   Number.NaN;
 
@@ -109,9 +109,9 @@ for (const { who, uid, skip } of USERS) {
       ok(...cluster.command(["ssh", "--name", cluster.name, "worker1", script]), {
         env: cluster.environment,
       });
-    const flotillad = () => pidOf("flotillad.mjs", `--state-dir=${state}`);
+    const flotillad = () => findPid("flotillad.mjs", `--state-dir=${state}`);
     const agent = (node: string) =>
-      pidOf("node-agent.mjs", `--name=${node}`, `--socket-dir=${state}/run/agents`);
+      findPid("node-agent.mjs", `--name=${node}`, `--socket-dir=${state}/run/agents`);
 
     async function loadImage(version: string): Promise<string> {
       const rootfs = busyboxRootfs(cluster.home);
@@ -230,7 +230,7 @@ for (const { who, uid, skip } of USERS) {
       assert.equal(await shell(cluster, "writer", "cat /version"), "first");
       assert.equal(readFileSync(kubeletConfig, "utf8"), original);
       assert.deepEqual(
-        [claims("worker1"), pidOf("sleep", "987654"), existsSync(onNode("worker2", ""))],
+        [claims("worker1"), findPid("sleep", "987654"), existsSync(onNode("worker2", ""))],
         [1, Number.NaN, false],
       );
       assert.equal(

@@ -34,20 +34,20 @@ const VOLUMES = "/mnt/volumes";
 const API = Object.keys(API_VOLUMES);
 const WRITABLE = Object.keys(writableVolumes(""));
 
-const filesOf = (names: string[], path: (name: string) => string, value: string): Files =>
+const buildFiles = (names: string[], path: (name: string) => string, value: string): Files =>
   Object.fromEntries(names.map((name) => [path(name), value]));
 
 /**
  * A whole volume follows its API object. A subPath keeps what it had when the container started.
  */
 const apiFiles = (current: string, atStart: string): Files => ({
-  ...filesOf(API, (name) => `/whole/${name}/value`, current),
-  ...filesOf(API, (name) => `/sub/${name}`, atStart),
+  ...buildFiles(API, (name) => `/whole/${name}/value`, current),
+  ...buildFiles(API, (name) => `/sub/${name}`, atStart),
 });
 
 const writtenFiles = (value: string, names = WRITABLE): Files => ({
-  ...filesOf(names, (name) => `/whole/${name}/dir/value`, value),
-  ...filesOf(names, (name) => `/sub/${name}/value`, value),
+  ...buildFiles(names, (name) => `/whole/${name}/dir/value`, value),
+  ...buildFiles(names, (name) => `/sub/${name}/value`, value),
 });
 
 class VolumePod {
@@ -168,7 +168,7 @@ class VolumePod {
   async update(value: string): Promise<void> {
     await this.apply(valueObjects(value));
     await this.cluster.fastKubectl("label", "pod", "app", `value=${value}`, "--overwrite");
-    const expected = filesOf(API, (name) => `/whole/${name}/value`, value);
+    const expected = buildFiles(API, (name) => `/whole/${name}/value`, value);
     let attempt = 0;
     await eventually("the volumes are updated", async () => {
       // A change of the pod makes the kubelet update its volumes before the next periodic sync.

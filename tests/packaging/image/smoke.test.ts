@@ -8,14 +8,14 @@ import { delimiter, dirname, join, matchesGlob, relative } from "node:path";
 import { test } from "node:test";
 import { ok, ROOT } from "../../support/run.ts";
 
-const linesOf = (path: string) => readFileSync(join(ROOT, path), "utf8").split("\n");
+const readLines = (path: string) => readFileSync(join(ROOT, path), "utf8").split("\n");
 
 /**
  * Copies the build context: .dockerignore excludes everything, allows some paths, and then excludes
  * patterns inside of those.
  */
 function copyBuildContext(target: string): void {
-  const rules = linesOf(".dockerignore").filter(
+  const rules = readLines(".dockerignore").filter(
     (line) => !["", "*"].includes(line) && !line.startsWith("#"),
   );
   const allowed = rules.filter((rule) => rule.startsWith("!")).map((rule) => rule.slice(1));

@@ -22,7 +22,7 @@ const PATH = process.env["PATH"]!.split(delimiter)
 const TESTCONTAINERS = "testcontainers@11";
 let api: BenchApiServer;
 
-const fileOf = (name: string): string => `${name}-example.ts`;
+const getExampleFile = (name: string): string => `${name}-example.ts`;
 
 before(async () => {
   const packed = await ok(
@@ -42,7 +42,7 @@ before(async () => {
     timeoutMs: 400_000,
   });
   api = await BenchApiServer.start();
-  writeFileSync(kubeconfig, kubeconfigOf(api));
+  writeFileSync(kubeconfig, buildKubeconfig(api));
 });
 
 after(async () => {
@@ -55,7 +55,7 @@ test("the example of every library's README compiles and prints what the README 
   assert.ok(names.includes("raft") && names.includes("etcd"));
   const examples = names.map((name) => {
     const { code, output } = readmeExample(join(dir, "node_modules/@flotilla", name, "README.md"));
-    writeFileSync(join(dir, fileOf(name)), code);
+    writeFileSync(join(dir, getExampleFile(name)), code);
     return { name, output };
   });
   const compilerOptions = {
@@ -68,7 +68,7 @@ test("the example of every library's README compiles and prints what the README 
   };
   writeFileSync(
     join(dir, "tsconfig.json"),
-    JSON.stringify({ compilerOptions, files: names.map(fileOf) }),
+    JSON.stringify({ compilerOptions, files: names.map(getExampleFile) }),
   );
   await ok(process.execPath, [join(ROOT, "node_modules/typescript/bin/tsc"), "-p", dir]);
 
@@ -78,7 +78,10 @@ test("the example of every library's README compiles and prints what the README 
     if (name === "testcontainers") continue; // testcontainers.test.ts runs it
     await t.test(`@flotilla/${name}`, async () => {
       assert.equal(
-        await ok("node", [join("out", fileOf(name).replace(".ts", ".js"))], { cwd: dir, env }),
+        await ok("node", [join("out", getExampleFile(name).replace(".ts", ".js"))], {
+          cwd: dir,
+          env,
+        }),
         output,
       );
     });
@@ -92,7 +95,7 @@ test("the etcd package provides an etcd executable", async () => {
   );
 });
 
-function kubeconfigOf({ ports, identity }: BenchApiServer): string {
+function buildKubeconfig({ ports, identity }: BenchApiServer): string {
   const base64 = (pem: Buffer | string): string => Buffer.from(pem).toString("base64");
   const cluster = {
     server: `https://127.0.0.1:${ports[0]}`,

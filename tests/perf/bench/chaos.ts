@@ -112,7 +112,7 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
 
     const usage = await watching(cluster, watchedSeconds);
     const delays: Record<string, Delay>[] = [];
-    for (let i = 0; i < rounds; i++) delays.push(await delaysOf(cluster));
+    for (let i = 0; i < rounds; i++) delays.push(await measureDelays(cluster));
 
     const medians = (of: "delayMs" | "healMs") =>
       Object.fromEntries(
@@ -177,7 +177,7 @@ interface Delay {
   healMs?: number;
 }
 
-async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
+async function measureDelays(cluster: TestCluster): Promise<Record<string, Delay>> {
   const steps = Object.values(FAULTS).map((fault) =>
     fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_SECONDS}s` },
   );

@@ -34,7 +34,7 @@ export async function guardedPut(
   let revision = 0;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x0a) {
-      revision = revisionOf(r.message());
+      revision = decodeRevision(r.message());
     } else if (tag === 0x10) {
       succeeded = r.bool();
     } else {
@@ -144,7 +144,7 @@ export async function readTerm(client: EtcdClient): Promise<number> {
   return 0;
 }
 
-function revisionOf(header: Reader): number {
+function decodeRevision(header: Reader): number {
   for (let field = header.tag(); field !== 0; field = header.tag()) {
     if (field === 0x18) return header.int();
     header.skip(field);

@@ -57,8 +57,8 @@ export default async function bench([pageLoads = "5"]: string[] = []): Promise<
   const browser = await launchBrowser();
   try {
     return {
-      controlPlaneKb: sizeOf(dir, /^cluster-(main|chunk)-.*\.js\.br$/),
-      allScriptsKb: sizeOf(dir, /\.js\.br$/),
+      controlPlaneKb: measureAssets(dir, /^cluster-(main|chunk)-.*\.js\.br$/),
+      allScriptsKb: measureAssets(dir, /\.js\.br$/),
       laptop: await opened(browser, site.address, Number(pageLoads), LAPTOP),
       phone: await opened(browser, site.address, Number(pageLoads), PHONE, PHONE_SLOWDOWN),
       moving: await movingPods(browser, site.address),
@@ -70,7 +70,7 @@ export default async function bench([pageLoads = "5"]: string[] = []): Promise<
   }
 }
 
-const sizeOf = (dir: string, names: RegExp): number =>
+const measureAssets = (dir: string, names: RegExp): number =>
   Math.round(
     readdirSync(join(dir, "assets"))
       .filter((name) => names.test(name))

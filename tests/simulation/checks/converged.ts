@@ -14,16 +14,16 @@ import type { ObjectHistory } from "../world/object-history.ts";
 
 type Check = (written: ObjectHistory) => (string | undefined)[];
 
-const nameOf = ({ metadata }: KubeObject) => metadata.name!;
+const getName = ({ metadata }: KubeObject) => metadata.name!;
 const isReady = ({ status }: Pod) => isConditionTrue(status?.conditions, "Ready");
 
 const nodes: Check = (written) =>
   written.objects<Node>("nodes").map((node) => {
     if (!isConditionTrue(node.status?.conditions, "Ready")) {
-      return `node ${nameOf(node)} is not ready`;
+      return `node ${getName(node)} is not ready`;
     }
     const taint = node.spec?.taints?.[0];
-    return taint && `node ${nameOf(node)} still has the taint ${taint.key}`;
+    return taint && `node ${getName(node)} still has the taint ${taint.key}`;
   });
 
 const deployments: Check = (written) =>
@@ -36,10 +36,10 @@ const deployments: Check = (written) =>
       readyReplicas = 0,
     } = one.status ?? {};
     if (observedGeneration !== one.metadata.generation) {
-      return `deployment ${nameOf(one)} was not looked at since its last change`;
+      return `deployment ${getName(one)} was not looked at since its last change`;
     }
     if ([all, updatedReplicas, readyReplicas].every((n) => n === replicas)) return undefined;
-    return `deployment ${nameOf(one)} wants ${replicas} pods and has ${all}: ${updatedReplicas} new, ${readyReplicas} ready`;
+    return `deployment ${getName(one)} wants ${replicas} pods and has ${all}: ${updatedReplicas} new, ${readyReplicas} ready`;
   });
 
 const statefulSets: Check = (written) =>
@@ -54,13 +54,13 @@ const statefulSets: Check = (written) =>
     if (all === replicas && readyReplicas === replicas && currentRevision === updateRevision) {
       return undefined;
     }
-    return `stateful set ${nameOf(one)} wants ${replicas} pods and has ${all}: ${readyReplicas} ready, ${currentRevision} → ${updateRevision}`;
+    return `stateful set ${getName(one)} wants ${replicas} pods and has ${all}: ${readyReplicas} ready, ${currentRevision} → ${updateRevision}`;
   });
 
 const jobs: Check = (written) =>
   written.objects<Job>("jobs").map((one) => {
     if (isConditionTrue(one.status?.conditions, "Complete")) return undefined;
-    return `job ${nameOf(one)} has not finished: ${one.status?.succeeded ?? 0} of ${one.spec!.completions}`;
+    return `job ${getName(one)} has not finished: ${one.status?.succeeded ?? 0} of ${one.spec!.completions}`;
   });
 
 const pods: Check = (written) => {
@@ -71,14 +71,14 @@ const pods: Check = (written) => {
   );
   return written.objects<Pod>("pods").map((pod) => {
     const { deletionTimestamp, ownerReferences = [] } = pod.metadata;
-    if (deletionTimestamp) return `pod ${nameOf(pod)} is still being deleted`;
+    if (deletionTimestamp) return `pod ${getName(pod)} is still being deleted`;
     if (ownerReferences.some(({ uid }) => !owners.has(uid))) {
-      return `pod ${nameOf(pod)} has lost its owner and still exists`;
+      return `pod ${getName(pod)} has lost its owner and still exists`;
     }
     const { phase } = pod.status!;
     return phase === "Succeeded" || phase === "Failed" || isReady(pod)
       ? undefined
-      : `pod ${nameOf(pod)} is ${phase} and not ready`;
+      : `pod ${getName(pod)} is ${phase} and not ready`;
   });
 };
 
@@ -87,7 +87,7 @@ const replicaSets: Check = (written) => {
   return written.objects<ReplicaSet>("replicasets").map((one) => {
     const isOrphaned = (one.metadata.ownerReferences ?? []).some(({ uid }) => !owners.has(uid));
     return isOrphaned
-      ? `replica set ${nameOf(one)} has lost its deployment and still exists`
+      ? `replica set ${getName(one)} has lost its deployment and still exists`
       : undefined;
   });
 };
@@ -100,7 +100,7 @@ const endpoints: Check = (written) => {
     const app = service.spec?.selector?.["app"];
     if (app === undefined) return undefined;
     const serviceSlices = slices.filter(
-      ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === nameOf(service),
+      ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === getName(service),
     );
     const ready = serviceSlices
       .flatMap((slice) => slice.endpoints ?? [])
@@ -110,7 +110,7 @@ const endpoints: Check = (written) => {
       .filter((pod) => pod.metadata.labels?.["app"] === app && isReady(pod))
       .map((pod) => pod.status!.podIP!);
     if (has.join() === wants.sort().join()) return undefined;
-    return `service ${nameOf(service)} leads to [${has.join(", ")}], and its ready pods are [${wants.join(", ")}]`;
+    return `service ${getName(service)} leads to [${has.join(", ")}], and its ready pods are [${wants.join(", ")}]`;
   });
 };
 

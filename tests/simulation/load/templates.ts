@@ -2,13 +2,13 @@ import type { Deployment, Job, Pod, Service, StatefulSet } from "@flotilla/api";
 
 export const NAMESPACE = "default";
 
-const labelsOf = (name: string) => ({ app: name });
-const metadata = (name: string) => ({ name, namespace: NAMESPACE, labels: labelsOf(name) });
+const buildLabels = (name: string) => ({ app: name });
+const metadata = (name: string) => ({ name, namespace: NAMESPACE, labels: buildLabels(name) });
 
 function template(name: string, image: string, restartPolicy: string) {
   const containers = [{ name: "main", image, resources: { requests: { cpu: "100m" } } }];
   return {
-    metadata: { labels: labelsOf(name) },
+    metadata: { labels: buildLabels(name) },
     spec: { containers, restartPolicy, terminationGracePeriodSeconds: 5 },
   };
 }
@@ -17,7 +17,7 @@ export const deployment = (name: string, replicas: number): Deployment => ({
   metadata: metadata(name),
   spec: {
     replicas,
-    selector: { matchLabels: labelsOf(name) },
+    selector: { matchLabels: buildLabels(name) },
     template: template(name, "app:v1", "Always"),
   },
 });
@@ -32,7 +32,7 @@ export const statefulSet = (
     replicas,
     serviceName: name,
     podManagementPolicy,
-    selector: { matchLabels: labelsOf(name) },
+    selector: { matchLabels: buildLabels(name) },
     template: template(name, "app:v1", "Always"),
   },
 });
@@ -54,5 +54,5 @@ export const pod = (name: string): Pod => ({
 
 export const service = (name: string): Service => ({
   metadata: metadata(name),
-  spec: { selector: labelsOf(name), ports: [{ port: 80 }] },
+  spec: { selector: buildLabels(name), ports: [{ port: 80 }] },
 });

@@ -25,18 +25,18 @@ function server(...generations: number[]) {
   };
 }
 
-async function outcomeOf(comparator: Comparator) {
+async function runComparison(comparator: Comparator) {
   const [created] = await comparator.tryWithRetries(CASE, RESOURCE);
   return created!.kind ?? created!.allowed.join();
 }
 
 test("a difference is allowed if upstream returns our response when the case is retried", async () => {
-  assert.equal(await outcomeOf(new Comparator(server(2, 1), server(1))), NONDETERMINISTIC);
+  assert.equal(await runComparison(new Comparator(server(2, 1), server(1))), NONDETERMINISTIC);
 });
 
 test("a wrong response that our server returns only once remains a difference", async () => {
   assert.equal(
-    await outcomeOf(new Comparator(server(1), server(2, 1))),
+    await runComparison(new Comparator(server(1), server(2, 1))),
     "stored or shown differently",
   );
 });
@@ -44,7 +44,7 @@ test("a wrong response that our server returns only once remains a difference", 
 test("a strict comparator doesn't retry cases", async () => {
   const strict = ALLOWED.filter(({ name }) => name !== NONDETERMINISTIC);
   assert.equal(
-    await outcomeOf(new Comparator(server(2, 1), server(1), strict)),
+    await runComparison(new Comparator(server(2, 1), server(1), strict)),
     "stored or shown differently",
   );
 });

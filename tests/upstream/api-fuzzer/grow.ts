@@ -164,7 +164,7 @@ function* structs(tree: Tree, type: StructType): Generator<{ tree: Tree; type: S
 }
 
 function makeValue(field: Field, random: Random, depth: number): unknown {
-  const element = () => elementOf(field, random, depth);
+  const element = () => generateElement(field, random, depth);
   switch (field.container) {
     case "one":
       return element();
@@ -181,7 +181,7 @@ function makeValue(field: Field, random: Random, depth: number): unknown {
 export const getKeys = (field: Field): readonly string[] =>
   field.scalar === "quantity" ? RESOURCES : KEYS;
 
-const elementOf = (field: Field, random: Random, depth: number): unknown =>
+const generateElement = (field: Field, random: Random, depth: number): unknown =>
   field.ref === undefined
     ? pick(random, getValues(field))
     : structValue(getStruct(field.ref), random, depth);

@@ -130,7 +130,7 @@ export default async function fuzz(args: string[]): Promise<number> {
 
     const requests = values.sweep ? "every field" : `seed ${values.seed}`;
     console.log(
-      `upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${generator().description}`,
+      `upstream's kube-apiserver ${await fetchVersion(upstream)} and ours, ${requests}, ${generator().description}`,
     );
     fuzzRun.print();
     await fuzzRun.writeCases(values.output, !values["no-shrink"]);
@@ -165,7 +165,7 @@ async function detectInjectedBugs(
   return missed === 0 ? 0 : 1;
 }
 
-async function versionOf(server: Client): Promise<string> {
+async function fetchVersion(server: Client): Promise<string> {
   const { body } = await server.send({ method: "GET", path: "/version" });
   return (body as { gitVersion: string }).gitVersion;
 }

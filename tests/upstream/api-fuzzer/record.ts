@@ -19,7 +19,7 @@ const FILE = fileURLToPath(
 );
 /** Longer responses are omitted to keep the file small. */
 const MAX_LENGTH = 2_000;
-const keyOf = (each: Case) => JSON.stringify(pickCaseFields(each));
+const getCaseKey = (each: Case) => JSON.stringify(pickCaseFields(each));
 
 /**
  * Adds the cases in the files to the recorded ones. A case whose responses differ is omitted until
@@ -32,10 +32,12 @@ export async function record(
 ): Promise<number> {
   const known = existsSync(FILE) ? readFileSync(FILE, "utf8").trim().split("\n") : [];
   const cases = new Map<string, Case>();
-  for (const line of known) if (line !== "") cases.set(keyOf(JSON.parse(line)), JSON.parse(line));
+  for (const line of known) {
+    if (line !== "") cases.set(getCaseKey(JSON.parse(line)), JSON.parse(line));
+  }
   for (const file of files) {
     for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) {
-      cases.set(keyOf(each), pickCaseFields(each));
+      cases.set(getCaseKey(each), pickCaseFields(each));
     }
   }
   const responses = await forAll(cases.values(), (each, index) =>
@@ -63,7 +65,7 @@ async function responseTo(
   const last = verdicts.at(-1);
   if (last === undefined || last.kind !== undefined || verdicts.length !== changes.length + 1) {
     console.log(
-      `left out: ${keyOf(each).slice(0, 200)}\n  ${last?.differences[0] ?? "an earlier request already failed"}`,
+      `left out: ${getCaseKey(each).slice(0, 200)}\n  ${last?.differences[0] ?? "an earlier request already failed"}`,
     );
     return undefined;
   }

@@ -66,10 +66,10 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
 
 const MAX_REASON_CHARACTERS = 200;
 
-const explanationOf = (name: string, { reason = "" }: Result): string | undefined =>
+const findExplanation = (name: string, { reason = "" }: Result): string | undefined =>
   EXPLAINED.find(([pattern]) => pattern.test(`${name}\n${reason}`))?.[1];
 
-const areaOf = (name: string): string => /\[sig-([\w-]+)\]/.exec(name)?.[1] ?? "none";
+const parseArea = (name: string): string => /\[sig-([\w-]+)\]/.exec(name)?.[1] ?? "none";
 
 const row = (cells: readonly unknown[]): string => `| ${cells.join(" | ")} |`;
 
@@ -103,7 +103,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
       lines.push(
         "",
         `failed: ${name}`,
-        `  ${explanationOf(name, result) ?? result.reason}`,
+        `  ${findExplanation(name, result) ?? result.reason}`,
         `  ${join(logs, logName(name))}`,
       );
     } else if (result?.state === "passed" && result.attempts > 1) {
@@ -124,7 +124,9 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
 
 function areas(specs: readonly Spec[]): [string, string[]][] {
   const found = new Map<string, string[]>();
-  for (const { name } of specs) found.set(areaOf(name), [...(found.get(areaOf(name)) ?? []), name]);
+  for (const { name } of specs) {
+    found.set(parseArea(name), [...(found.get(parseArea(name)) ?? []), name]);
+  }
   return [...found].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
@@ -227,7 +229,7 @@ function failureLines(names: readonly string[], results: readonly Results[]): st
       return result?.state === "failed" ? [[each.runtime, result]] : [];
     });
     if (failed.length === 0) continue;
-    const explained = explanationOf(name, failed[0]![1]);
+    const explained = findExplanation(name, failed[0]![1]);
     const where = failed.map(([runtime]) => `${runtime}: failed`).join(", ");
     const key = explained === undefined ? name : `${explained} ${where}`;
     const group = groups.get(key) ?? {

@@ -76,29 +76,29 @@ export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[
   const { specs } = await withReport((report) =>
     ok(e2e, [...flags, report], { timeoutMs: 120_000 }),
   );
-  const sorted = specs.map(specOf).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const sorted = specs.map(toSpec).sort((a, b) => (a.name < b.name ? -1 : 1));
   mkdirSync(cache, { recursive: true });
   writeFileSync(cacheFile, JSON.stringify(sorted));
   return sorted;
 }
 
-function specOf(report: SpecReport): Spec {
+function toSpec(report: SpecReport): Spec {
   const labels = [...(report.ContainerHierarchyLabels ?? []), report.LeafNodeLabels ?? []].flat();
   return {
-    name: nameOf(report),
+    name: getSpecName(report),
     conformance: labels.includes("Conformance"),
     serial: labels.includes("Serial"),
   };
 }
 
-const nameOf = ({ ContainerHierarchyTexts, LeafNodeText }: SpecReport): string =>
+const getSpecName = ({ ContainerHierarchyTexts, LeafNodeText }: SpecReport): string =>
   [...(ContainerHierarchyTexts ?? []), LeafNodeText].join(" ");
 
 /**
  * Returns a regular expression for the name. The suite compares it with a text in which several
  * spaces are one.
  */
-const patternOf = (name: string): string =>
+const toPattern = (name: string): string =>
   name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s+");
 
 /**
@@ -119,7 +119,7 @@ export async function runSpecs(
     "ginkgo.no-color": "true",
     "ginkgo.silence-skips": "true",
     "ginkgo.timeout": `${names.length * MAX_SPEC_MINUTES}m`,
-    "ginkgo.focus": `^${SUITE_NAME} (?:${names.map(patternOf).join("|")})$`,
+    "ginkgo.focus": `^${SUITE_NAME} (?:${names.map(toPattern).join("|")})$`,
   };
   const args = Object.entries(flags).map(([flag, value]) => `-${flag}=${value}`);
 
@@ -128,13 +128,13 @@ export async function runSpecs(
     run(programs.e2e, [...args, report], { timeoutMs, env: environment }),
   );
 
-  const reports = new Map(specs.map((report) => [nameOf(report), report]));
+  const reports = new Map(specs.map((report) => [getSpecName(report), report]));
   const problem = before ?? `${result.stdout}${result.stderr}`.trim().split("\n").at(-1) ?? "";
   mkdirSync(logs, { recursive: true });
   return new Map(
     names.map((name) => {
       const report = reports.get(name);
-      const log = report ? logOf(report) : result.stdout + result.stderr;
+      const log = report ? formatLog(report) : result.stdout + result.stderr;
       writeFileSync(join(logs, logName(name)), log);
       return [name, getOutcome(report, problem)];
     }),
@@ -163,7 +163,7 @@ export function getOutcome(report: SpecReport | undefined, problem: string): Out
   return {
     state: report.State === "skipped" ? "skipped" : "failed",
     seconds,
-    reason: reasonOf(message),
+    reason: extractReason(message),
   };
 }
 
@@ -171,7 +171,7 @@ export function getOutcome(report: SpecReport | undefined, problem: string): Out
  * Returns a failure message as one line. For an API error, only the status message is shown.
  * Results are published, so the home directory is written as ~.
  */
-function reasonOf(message: string): string {
+function extractReason(message: string): string {
   const [, apiMessage] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
   const text = apiMessage
     ? `${message.trim().split("\n")[0]}: ${apiMessage.replace(/\\(.)/g, "$1")}`
@@ -184,7 +184,7 @@ function reasonOf(message: string): string {
   );
 }
 
-function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
+function formatLog({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
   const where = Failure?.Location;
   const failure = Failure
     ? `\n${Failure.Message}\n${where?.FileName}:${where?.LineNumber}\n${where?.FullStackTrace ?? ""}\n`

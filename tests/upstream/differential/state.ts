@@ -156,7 +156,7 @@ const REPEATED = new Set([
 ]);
 
 /** Describes the fields of events.k8s.io, which the scheduler's events have. */
-function detailsOf({
+function describeDetails({
   action,
   related,
   reportingComponent,
@@ -178,7 +178,7 @@ function eventLines(events: Json[], comparesNodes: boolean): string[] {
     const normalized = REPEATED.has(reason)
       ? message.replace("(combined from similar events): ", "")
       : message;
-    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${normalized}${detailsOf(event)}`;
+    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${normalized}${describeDetails(event)}`;
     counts.set(
       text,
       (counts.get(text) ?? 0) + Math.max(event.count ?? 1, event.series?.count ?? 1),

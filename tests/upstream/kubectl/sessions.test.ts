@@ -73,7 +73,7 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
   const env = {
     clock: cluster.clock,
     random: seededRandom(1),
-    files: filesOf(files),
+    files: createFakeFiles(files),
     kubeconfig: "config",
     cache: new Map(),
     connect: () => createNodeHttp(address, {}),
@@ -99,7 +99,7 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
   };
 }
 
-const filesOf = (files: Map<string, string>): Files => ({
+const createFakeFiles = (files: Map<string, string>): Files => ({
   async read(path) {
     const text = files.get(path);
     return text === undefined ? undefined : new TextEncoder().encode(text);

@@ -8,7 +8,7 @@ const TOKEN =
   /\s*(?:(2>&1|2?>\s*\/dev\/null|&&|;|\|)|((?:'[^']*'|"[^"$`\\]*"|[^\s'"$`&;|<>()\\])+))/y;
 
 /** Tokenizes a line. Returns undefined if it needs a real shell. */
-function tokensOf(line: string): Token[] | undefined {
+function tokenizeLine(line: string): Token[] | undefined {
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;
   while (TOKEN.lastIndex < line.trimEnd().length) {
@@ -33,7 +33,7 @@ interface Program {
   readonly after: string;
 }
 
-function programsOf(tokens: readonly Token[]): Program[] {
+function parsePrograms(tokens: readonly Token[]): Program[] {
   const programs: { words: string[]; marks: string[]; after: string }[] = [
     { words: [], marks: [], after: ";" },
   ];
@@ -63,8 +63,8 @@ const FILTERS: Record<string, (lines: string[], count: number) => string[]> = {
 export function parseCommand(command: string): { programs: Program[]; input: string } | undefined {
   const [first = "", ...rest] = command.split("\n");
   const [line = "", end] = first.split(/<<'?(\w+)'?/);
-  const tokens = tokensOf(line);
-  const programs = tokens && programsOf(tokens);
+  const tokens = tokenizeLine(line);
+  const programs = tokens && parsePrograms(tokens);
   const known = programs?.every(({ words: [name], after }) =>
     after === "|" ? name! in FILTERS : name === "kubectl",
   );

@@ -7,8 +7,8 @@ import { createLogger, systemClock, systemRandom } from "../../../packages/proce
 import { code, table } from "./markdown.ts";
 
 const help = new Help();
-const pathOf = (command: Command): string =>
-  command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
+const getCommandPath = (command: Command): string =>
+  command.parent ? `${getCommandPath(command.parent)} ${command.name()}` : command.name();
 const fenced = (text: string): string => `\`\`\`\n${text}\n\`\`\``;
 /**
  * Help is plain text, in which these characters have no special meaning, except between backticks.
@@ -21,11 +21,11 @@ const paragraphs = (text: string): string =>
     .split("\n\n")
     .map((paragraph) => (paragraph.startsWith("  ") ? fenced(paragraph) : escaped(paragraph)))
     .join("\n\n");
-const subcommandsOf = (command: Command): Command[] =>
+const listSubcommands = (command: Command): Command[] =>
   help.visibleCommands(command).filter((each) => each.name() !== "help");
 
 /** Returns the text that a command adds after its generated help, such as examples. */
-function notesOf(command: Command): string {
+function captureNotes(command: Command): string {
   let output = "";
   command
     .configureOutput({
@@ -37,8 +37,8 @@ function notesOf(command: Command): string {
   return output.replace(command.helpInformation(), "").replace(/^\n+/, "").trimEnd();
 }
 
-function sectionsOf(command: Command, level: string): string[] {
-  const path = pathOf(command);
+function renderSections(command: Command, level: string): string[] {
+  const path = getCommandPath(command);
   const description = command.description() || command.summary();
   const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
   const undescribed = [description, ...options.map((option) => option.description)].includes("");
@@ -54,9 +54,12 @@ function sectionsOf(command: Command, level: string): string[] {
     ...options.map((option) => [code(option.flags), escaped(help.optionDescription(option))]),
   ];
   if (rows.length > 0) parts.push(table(["Argument or option", "Description"], rows));
-  const notes = notesOf(command);
+  const notes = captureNotes(command);
   if (notes) parts.push(fenced(notes));
-  return [parts.join("\n\n"), ...subcommandsOf(command).flatMap((each) => sectionsOf(each, "###"))];
+  return [
+    parts.join("\n\n"),
+    ...listSubcommands(command).flatMap((each) => renderSections(each, "###")),
+  ];
 }
 
 /**
@@ -100,9 +103,9 @@ export function commandSections(): string {
 
   const groups = program
     .createHelp()
-    .groupItems([...program.commands], subcommandsOf(program), (command) => command.helpGroup());
+    .groupItems([...program.commands], listSubcommands(program), (command) => command.helpGroup());
   const link = (command: Command) =>
-    `[${command.name()}](#${pathOf(command).replaceAll(" ", "-")})`;
+    `[${command.name()}](#${getCommandPath(command).replaceAll(" ", "-")})`;
   const overview = [...groups]
     .filter(([, commands]) => commands.length > 0)
     .map(([heading, commands]) => [heading.replace(/:$/, ""), commands.map(link).join(", ")]);
@@ -112,6 +115,6 @@ export function commandSections(): string {
   );
   const sections = [...groups.values()]
     .flat()
-    .flatMap((command) => sectionsOf(delegated.get(command.name()) ?? command, "##"));
+    .flatMap((command) => renderSections(delegated.get(command.name()) ?? command, "##"));
   return [table(["Task", "Commands"], overview), ...sections].join("\n\n");
 }

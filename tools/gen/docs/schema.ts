@@ -13,15 +13,15 @@ interface NamedType {
   field: string;
 }
 
-const propertiesOf = (schema: JsonSchema): [string, JsonSchema][] =>
+const listProperties = (schema: JsonSchema): [string, JsonSchema][] =>
   Object.entries(schema["properties"] ?? {});
-const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "");
+const toAnchor = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "");
 
-function typeOf(schema: JsonSchema): string {
-  if (schema["type"] === "array") return `list of ${typeOf(schema["items"])}`;
+function describeType(schema: JsonSchema): string {
+  if (schema["type"] === "array") return `list of ${describeType(schema["items"])}`;
   if (schema["additionalProperties"]) {
     return schema["additionalProperties"].type
-      ? `map of ${typeOf(schema["additionalProperties"])}`
+      ? `map of ${describeType(schema["additionalProperties"])}`
       : "map";
   }
   return schema["pattern"] === duration["pattern"]
@@ -30,7 +30,7 @@ function typeOf(schema: JsonSchema): string {
 }
 
 /** Describes the allowed values and the default. */
-function constraintsOf(schema: JsonSchema): string[] {
+function describeConstraints(schema: JsonSchema): string[] {
   const { minimum, maximum, default: fallback } = schema;
   const values: unknown[] = (schema["items"] ?? schema)["enum"] ?? [];
   const format = (value: unknown) =>
@@ -64,14 +64,14 @@ export function schemaSections(
 
   const sectionsOf = (path: string, schema: JsonSchema, level: string): string[] => {
     const nested: [string, JsonSchema][] = [];
-    const rows = propertiesOf(schema).map(([field, property]) => {
+    const rows = listProperties(schema).map(([field, property]) => {
       const fieldPath = path === kind ? prefix + field : `${path}.${field}`;
       if (!property["description"]) {
         throw new Error(`${fieldPath} of the ${kind} file has no description`);
       }
       const item: JsonSchema = property["items"] ?? property;
-      let type = typeOf(property);
-      if (propertiesOf(item).length > 0) {
+      let type = describeType(property);
+      if (listProperties(item).length > 0) {
         const name = namedTypes.find((each) => each.field === field)?.name;
         const heading = name ?? (property["items"] ? `${fieldPath}[]` : fieldPath);
         if (!name) {
@@ -79,13 +79,13 @@ export function schemaSections(
         } else if (!named.has(name)) {
           named.set(name, item);
         }
-        type = type.replace("object", `[${name ?? "object"}](#${anchorOf(heading)})`);
+        type = type.replace("object", `[${name ?? "object"}](#${toAnchor(heading)})`);
       }
       const marker = schema["required"]?.includes(field) ? "\\*" : "";
       return [
         code(field) + marker,
         type,
-        [property["description"], ...constraintsOf(property)].join(" "),
+        [property["description"], ...describeConstraints(property)].join(" "),
       ];
     });
     const section = `${level} ${path}\n${table(["Field", "Type", "Description"], rows)}`;

@@ -95,7 +95,7 @@ function singleAims({ name, selector, size, roles, component }: TargetGroup): Ai
 }
 
 /** The ways to choose more than one of `count` targets. */
-function severalOf(count: number): { text: string; choice: Choice }[] {
+function listMultiTargetChoices(count: number): { text: string; choice: Choice }[] {
   const majority = Math.floor(count / 2) + 1;
   return [
     ...(majority < count
@@ -107,7 +107,7 @@ function severalOf(count: number): { text: string; choice: Choice }[] {
 
 function podFaults(group: TargetGroup): CatalogFault[] {
   const { name, selector, size, containers, component } = group;
-  const several = severalOf(size).map(({ text, choice }): Aim => {
+  const several = listMultiTargetChoices(size).map(({ text, choice }): Aim => {
     return { text: `${text} pods of ${name}`, needsLeader: false, pods: { ...choice, selector } };
   });
   return [...singleAims(group), ...several].flatMap(({ text, needsLeader, pods }) => {
@@ -233,7 +233,7 @@ function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
       powerOff(`the node of the ${name}`, { mode: "one", nodeOf: name }, { needsLeader: true }),
     ),
     powerOff(`one of ${names}`, { mode: "one", address: nodes }, { needsLeader: false }),
-    ...severalOf(nodes.length).map(({ text, choice }) =>
+    ...listMultiTargetChoices(nodes.length).map(({ text, choice }) =>
       powerOff(`${text} of ${names}`, { ...choice, address: nodes }, { needsLeader: false }),
     ),
   ];

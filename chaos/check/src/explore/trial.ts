@@ -23,14 +23,14 @@ export function classifyTrial({ verdict, reasons, runs: [run] }: Outcome): Trial
   if (verdict === "passed") return { verdict: "passed" };
   const reason = reasons.join("; ");
   if (verdict !== "failed") return { verdict: "inconclusive", reason };
-  const failures = correctnessFailuresOf(run);
+  const failures = listCorrectnessFailures(run);
   return {
     verdict: "failed",
     failures: isNonEmpty(failures) ? failures : [{ kind: "unavailable", reason }],
   };
 }
 
-function correctnessFailuresOf({ workloads, problems, lostWrites, histories }: Run): Failure[] {
+function listCorrectnessFailures({ workloads, problems, lostWrites, histories }: Run): Failure[] {
   return [
     ...workloads.flatMap(({ name, anomalies }) =>
       anomalies.map(({ kind, summary }) => ({ kind: `${name} ${kind}`, reason: summary })),

@@ -26,14 +26,14 @@ export interface EntryPoints {
   unused: KubeObject[];
 }
 
-const listOf = <T extends KubeObject>(objects: readonly KubeObject[], kind: string) =>
+const filterByKind = <T extends KubeObject>(objects: readonly KubeObject[], kind: string) =>
   objects.filter((object) => object.kind === kind) as T[];
 
 /** The part of a pattern such as "/api(/|$)(.*)" that is a path. */
 const toPath = (pattern = "/"): string => /^\/([-\w.~][-\w.~/]*)?/.exec(pattern)?.[0] ?? "/";
 
 function listIngressRequests(objects: readonly KubeObject[], services: readonly Service[]) {
-  return listOf<Ingress>(objects, "Ingress").flatMap(({ metadata, spec }) => {
+  return filterByKind<Ingress>(objects, "Ingress").flatMap(({ metadata, spec }) => {
     const { namespace = "" } = metadata;
     if (!INGRESS_CLASSES.includes(spec?.ingressClassName)) return [];
 
@@ -53,10 +53,10 @@ function listIngressRequests(objects: readonly KubeObject[], services: readonly 
 }
 
 function listGatewayRequests(objects: readonly KubeObject[]): Request[] {
-  return listOf<HttpRoute>(objects, "HTTPRoute").flatMap(({ metadata, spec }) => {
+  return filterByKind<HttpRoute>(objects, "HTTPRoute").flatMap(({ metadata, spec }) => {
     const own = metadata.namespace ?? "";
     const { name, namespace = own } = spec?.parentRefs?.[0] ?? { name: "" };
-    const parent = listOf<Gateway>(objects, "Gateway").find(
+    const parent = filterByKind<Gateway>(objects, "Gateway").find(
       ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
     );
     const listener = parent?.spec?.listeners?.find(({ protocol }) => protocol === "HTTP");
@@ -153,10 +153,11 @@ export function findEntryPoints(
     return first.route.kind === "Service" ? direct : [first, ...direct];
   });
 
-  const gateways = listOf(objects, "Gateway");
-  const unused = [...listOf(objects, "Ingress"), ...listOf(objects, "HTTPRoute")].filter(
-    (route) => listRouted([route, ...gateways], workloads).length === 0,
-  );
+  const gateways = filterByKind(objects, "Gateway");
+  const unused = [
+    ...filterByKind(objects, "Ingress"),
+    ...filterByKind(objects, "HTTPRoute"),
+  ].filter((route) => listRouted([route, ...gateways], workloads).length === 0);
   return { found, areInternal, unused };
 }
 

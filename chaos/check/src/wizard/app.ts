@@ -54,7 +54,7 @@ export const APP_ACTIONS: FaultName[] = [
   ...OPERATION_ACTIONS,
 ];
 
-function httpPortOf(found: Stored<Service>): App["http"] {
+function findHttpPort(found: Stored<Service>): App["http"] {
   const service = found.metadata.name;
   const { clusterIP = "None", ports = [] } = found.spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
@@ -89,7 +89,7 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
       namespace,
       labels: selector,
       workloads: behind,
-      http: httpPortOf(service),
+      http: findHttpPort(service),
       inventory,
     });
   }

@@ -104,13 +104,13 @@ export function composeDatabase(answers: DatabaseAnswers): string {
       ],
     }),
     workloads: [{ name: "writes", namespace, ...(env.length > 0 && { env }), ...workload }],
-    faults: faultsOf(answers),
+    faults: buildFaults(answers),
     ...(Object.keys(explore).length > 0 && { explore }),
     expect: { ...(gap && { downtime: gap }), recovery },
   });
 }
 
-function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): object {
+function buildFaults({ app, recognized, action, duration }: DatabaseAnswers): object {
   const { primary, labels, nodes, locksInApi } = recognized;
   const all = { namespaces: [app.namespace], labelSelectors: labels };
   const selector = primary ? { role: ROLE } : all;

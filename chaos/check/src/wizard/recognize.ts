@@ -64,7 +64,7 @@ export async function recognize(app: App, asker: Asker): Promise<Recognized | un
 }
 
 async function propose(clue: Clue, app: App, detector: Detector): Promise<Recognized> {
-  const servers = replicasOf(clue, app);
+  const servers = findReplicas(clue, app);
   const names = servers.map(({ pod }) => pod.metadata.name).join(", ");
   detector.notes.push(`Recognized ${clue.system.title} in ${names}: ${clue.text}.`);
   const proposal = await clue.system.propose(servers, detector);
@@ -81,7 +81,7 @@ async function propose(clue: Clue, app: App, detector: Detector): Promise<Recogn
   };
 }
 
-function clueOf(system: System, server: Server): Clue | undefined {
+function findClue(system: System, server: Server): Clue | undefined {
   const hasImage = system.image.test(server.imageName);
   const isAlone = server.pod.spec?.containers.length === 1;
   const hasPort =
@@ -107,7 +107,7 @@ async function chooseClue(
 ): Promise<Clue | undefined> {
   const clues = SYSTEMS.map((system) => {
     const all = servers
-      .map((server) => clueOf(system, server))
+      .map((server) => findClue(system, server))
       .filter((clue) => clue !== undefined);
     // A sidecar may have the same image, but not the port.
     const hasPort = ({ server }: Clue) => server.declaredPorts.includes(system.port);
@@ -148,7 +148,7 @@ async function chooseClue(
  * Finds all replicas of a server. A Service may select only the primary, and a chart may put the
  * replicas into another StatefulSet. So this looks beyond the app's pods.
  */
-function replicasOf({ server }: Clue, app: App): NonEmpty<Server> {
+function findReplicas({ server }: Clue, app: App): NonEmpty<Server> {
   const { pod, inventory, container, imageName } = server;
   const instance = findInstance(pod);
   const owner = pod.metadata.ownerReferences?.[0]?.uid;

@@ -43,7 +43,7 @@ export class Server {
   }
 
   get commandLine(): string {
-    return commandLineOf(this.container);
+    return formatCommandLine(this.container);
   }
 
   get declaredPorts(): number[] {
@@ -60,7 +60,7 @@ export class Server {
     const files = volumes.flatMap(({ configMap }) =>
       Object.values(this.inventory.configMaps.get(configMap?.name ?? "") ?? {}),
     );
-    return [this.commandLine, ...variables, ...initContainers.map(commandLineOf), ...files]
+    return [this.commandLine, ...variables, ...initContainers.map(formatCommandLine), ...files]
       .join("\n")
       .replaceAll(/^\s*#.*$/gm, "");
   }
@@ -167,7 +167,7 @@ export class Server {
   }
 }
 
-const commandLineOf = ({ command = [], args = [] }: Container): string =>
+const formatCommandLine = ({ command = [], args = [] }: Container): string =>
   [...command, ...args].join(" ");
 
 /** The labels with which operators and charts name one installation, the most specific first. */

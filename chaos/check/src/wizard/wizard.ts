@@ -74,7 +74,7 @@ export async function create(
   }
 
   const app = await chooseApp(provided, prompt, findApps);
-  const recognized = await recognize(app, askerOf(provided, prompt));
+  const recognized = await recognize(app, createAsker(provided, prompt));
   if (recognized) return createForDatabase(app, recognized, provided, prompt);
 
   const answers = await completeApp(app, provided, prompt);
@@ -89,7 +89,7 @@ export async function create(
  * Creates the `Asker` for ambiguous choices. Without a terminal, the error has the question and the
  * evidence for each answer.
  */
-const askerOf = (provided: FlagValues, prompt: Prompt): Asker => ({
+const createAsker = (provided: FlagValues, prompt: Prompt): Asker => ({
   provided,
   async ask(topic, question, choices) {
     if (prompt || provided[topic] !== undefined) {
@@ -124,7 +124,7 @@ async function createForDatabase(
     provided.gap === undefined ? "" : await text("", FLAGS.gap, provided.gap, "", DURATION, prompt);
   const end = await completeRecoveryAndName(
     provided,
-    defaultNameOf(app, fault.action),
+    buildDefaultName(app, fault.action),
     prompt,
     proposedRecovery(fault.duration),
   );
@@ -134,7 +134,7 @@ async function createForDatabase(
   return { name: end.name, text: composeDatabase(answers), note: isAsked ? plan : findings + plan };
 }
 
-const defaultNameOf = ({ name }: App, action: string): string =>
+const buildDefaultName = ({ name }: App, action: string): string =>
   `${name.replaceAll(".", "-").slice(0, MAX_NAME_STEM)}-${action}`;
 
 async function chooseApp(
@@ -198,7 +198,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
         prompt,
       );
 
-  const end = await completeRecoveryAndName(provided, defaultNameOf(app, action), prompt);
+  const end = await completeRecoveryAndName(provided, buildDefaultName(app, action), prompt);
   return { app, path, action, duration, gap, ...end };
 }
 

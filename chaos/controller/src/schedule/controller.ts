@@ -180,16 +180,16 @@ export class ScheduleController {
         labels: { [MANAGED_BY]: metadata.name },
         ownerReferences: [controllerRef(Schedules, schedule)],
       },
-      spec: spec[fieldOf(spec.type)],
+      spec: spec[getSpecField(spec.type)],
     } as Child;
 
     try {
-      const created = await api.create(typeOf(spec.type), object);
+      const created = await api.create(getChildType(spec.type), object);
       events.event(schedule, "Normal", "Spawned", `Create new object: ${name}`);
       return created;
     } catch (error) {
       if (isAlreadyExists(error)) {
-        return api.get(typeOf(spec.type), name, { namespace: metadata.namespace });
+        return api.get(getChildType(spec.type), name, { namespace: metadata.namespace });
       }
       events.event(
         schedule,
@@ -209,7 +209,7 @@ export class ScheduleController {
     { metadata, spec }: Stored<ScheduleObject>,
     nowMs: number,
   ): { active: Stored<Child>[]; expired: Stored<Child>[] } {
-    const { lister } = this.deps.informers.informer(typeOf(spec.type));
+    const { lister } = this.deps.informers.informer(getChildType(spec.type));
     const all = lister
       .list({ namespace: metadata.namespace })
       .filter((child) => getControllerRef(child)?.uid === metadata.uid);
@@ -244,7 +244,7 @@ export class ScheduleController {
       if ((metadata.annotations?.[PAUSE] === "true") === paused) continue;
       const body = { metadata: { annotations: { [PAUSE]: String(paused) } } };
       await api.patch(
-        typeOf(type),
+        getChildType(type),
         metadata.name,
         { type: "merge", body },
         { namespace: metadata.namespace },
@@ -255,7 +255,7 @@ export class ScheduleController {
   private async remove(type: string, { metadata }: Stored<Child>): Promise<void> {
     if (metadata.deletionTimestamp) return;
     await this.deps.api
-      .delete(typeOf(type), metadata.name, { namespace: metadata.namespace })
+      .delete(getChildType(type), metadata.name, { namespace: metadata.namespace })
       .catch((error) => {
         if (!isNotFound(error)) throw error;
       });
@@ -266,7 +266,7 @@ export class ScheduleController {
     children: readonly Stored<Child>[],
     time: string | undefined,
   ): Promise<undefined> {
-    const { kind, group, version } = typeOf(schedule.spec.type);
+    const { kind, group, version } = getChildType(schedule.spec.type);
     const active = children.map(({ metadata }): Reference => {
       const { name, namespace, uid } = metadata;
       return { apiVersion: `${group}/${version}`, kind, namespace, name, uid };
@@ -299,8 +299,8 @@ export class ScheduleController {
   }
 }
 
-const typeOf = (kind: string): ResourceType<Child> =>
+const getChildType = (kind: string): ResourceType<Child> =>
   (kind === Workflows.kind ? Workflows : chaosType(kind)) as ResourceType<Child>;
 
-const fieldOf = (kind: string): string =>
+const getSpecField = (kind: string): string =>
   kind === Workflows.kind ? "workflow" : faultKind(kind).field;

@@ -161,7 +161,7 @@ export class WorkflowController {
     await this.applyPlan(workflow, plan, states);
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
 
-    const status = statusOf(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
+    const status = computeStatus(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
       await api
         .patch(
@@ -349,7 +349,7 @@ export class WorkflowController {
  * Builds the status of a Workflow.
  * @param root the entry node
  */
-function statusOf(
+function computeStatus(
   { status = {} }: WorkflowObject,
   { entry: { name, step } }: WorkflowPlan,
   root: WorkflowNodeObject | undefined,

@@ -61,14 +61,17 @@ export function getWork({
     // The pod stays, so that its log can be read.
     return { needsCleanup: false, ...(next ? { end: "Accomplished", next } : {}) };
   }
-  const { completed, failed } = outcomeOf(
+  const { completed, failed } = getCheckOutcome(
     spec.type === "StatusCheck" ? (created as StatusCheckObject) : undefined,
   );
   const end = failed && spec.abortWithStatusCheck ? "Aborted" : "Accomplished";
   return { needsCleanup: created !== undefined, ...(completed ? { end } : {}) };
 }
 
-function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; failed: boolean } {
+function getCheckOutcome(check: StatusCheckObject | undefined): {
+  completed: boolean;
+  failed: boolean;
+} {
   if (check?.status?.conditions === undefined) return { completed: false, failed: false };
   const completed = isTrue(check.status, "Completed");
   return { completed, failed: completed && !isTrue(check.status, "SuccessThresholdExceed") };
@@ -109,7 +112,7 @@ export function nodeStatus(
       ? { activeChildren: names({ ended: false }), finishedChildren: names({ ended: true }) }
       : {}),
     ...(branches ? { conditionalBranchesStatus: branches } : {}),
-    conditions: withEnd(conditionsOf(spec, end, created), end),
+    conditions: withEnd(buildConditions(spec, end, created), end),
   };
 }
 
@@ -119,7 +122,7 @@ const condition = (type: NodeCondition["type"], isMet: boolean, reason = ""): No
   reason: isMet ? reason : "",
 });
 
-function conditionsOf(
+function buildConditions(
   { type, abortWithStatusCheck }: WorkflowNodeObject["spec"],
   end: EndReason | undefined,
   created: KubeObject | undefined,
@@ -132,7 +135,7 @@ function conditionsOf(
     case "Suspend":
       return [];
     case "StatusCheck": {
-      const { completed, failed } = outcomeOf(created as StatusCheckObject | undefined);
+      const { completed, failed } = getCheckOutcome(created as StatusCheckObject | undefined);
       const aborted = abortWithStatusCheck
         ? [condition("Aborted", failed, "StatusCheckNotExceedSuccessThreshold")]
         : [];

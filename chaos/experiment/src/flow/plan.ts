@@ -109,7 +109,7 @@ export function planWorkflow({
     const end =
       step.end ??
       parentEndReason ??
-      (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, nowMs));
+      (isAborting ? "Aborted" : findEndReason(step, stepWork, children, nowMs));
     plan.steps.push({ step, children, end });
 
     if (end) {
@@ -119,7 +119,7 @@ export function planWorkflow({
         plan.nextMs = Math.min(plan.nextMs ?? step.deadlineMs, step.deadlineMs);
       }
       if (!stepWork && hasWork(step)) plan.start.push(step);
-      plan.begin.push(...nextOf(step, children));
+      plan.begin.push(...listNextSteps(step, children));
     }
     for (const child of children) {
       if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
@@ -133,7 +133,7 @@ export function planWorkflow({
 export const hasWork = ({ type }: Step): boolean =>
   !["Serial", "Parallel", "Suspend"].includes(type);
 
-function endReasonOf(
+function findEndReason(
   step: Step,
   work: Work | undefined,
   children: readonly StepSlot[],
@@ -145,7 +145,7 @@ function endReasonOf(
 }
 
 /** The child steps that may start now. */
-function nextOf({ type }: Step, children: readonly StepSlot[]): StepSlot[] {
+function listNextSteps({ type }: Step, children: readonly StepSlot[]): StepSlot[] {
   const missing = children.filter(({ step }) => !step);
   if (type !== "Serial") return missing;
   return children.some(({ step }) => step && !step.end) ? [] : missing.slice(0, 1);

@@ -72,7 +72,7 @@ function validateTemplate(
   if (isEndless && faultsNeedEnd) {
     errors.required(`${path}.deadline`, "a continuous check without a duration would never finish");
   }
-  const kind = kindOf(templateType);
+  const kind = findFaultKind(templateType);
   if (template.untilFailover && (!kind || kind.isInstant(template[kind.field]))) {
     errors.forbidden(`${path}.untilFailover`, "only applies to a fault that lasts");
   }
@@ -112,7 +112,7 @@ function validateStarted(spec: ScheduleSpec, path: string, errors: FieldErrors):
   kind.validate?.(spec[kind.field], `${path}.${kind.field}`, errors);
 }
 
-const kindOf = (name: string) => FAULT_KINDS.find((kind) => kind.name === name);
+const findFaultKind = (name: string) => FAULT_KINDS.find((kind) => kind.name === name);
 
 /**
  * Finds a path from a template to itself.

@@ -156,7 +156,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
       what: `HTTP ${spec.target === "Request" ? "requests to" : "responses of"} ${id}`,
       hits: NOTHING_HIT,
       kind: "sustained",
-      fault: { kind: { $case: "http", value: { ...faultOf(spec), pod: podRef } } },
+      fault: { kind: { $case: "http", value: { ...toHttpFault(spec), pod: podRef } } },
     })),
 };
 
@@ -182,7 +182,7 @@ const entries = (map: Record<string, string> = {}): NameValue[] =>
 const named = (list: readonly [string, string][] = []): NameValue[] =>
   list.map(([name, value]) => ({ name, value }));
 
-function faultOf(spec: HttpChaos): Omit<HttpFault, "pod"> {
+function toHttpFault(spec: HttpChaos): Omit<HttpFault, "pod"> {
   const { replace, patch, tls } = spec;
 
   return {

@@ -47,7 +47,7 @@ function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultCont
     return {
       ...target,
       kind: "sustained",
-      fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }),
+      fault: volumeFault(spec, pod, { $case: "io", value: toIoRule(spec) }),
     };
   }
 
@@ -73,24 +73,24 @@ function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultCont
   };
 }
 
-const ruleOf = (spec: IoChaos): IoRule => ({
+const toIoRule = (spec: IoChaos): IoRule => ({
   path: spec.path ?? "",
   methods: getMethods(spec),
   percent: spec.percent,
-  action: actionOf(spec),
+  action: toIoAction(spec),
 });
 
-function actionOf({ delay, errno, attr, mistake }: IoChaos): IoRule["action"] {
+function toIoAction({ delay, errno, attr, mistake }: IoChaos): IoRule["action"] {
   // The schema requires each of these fields for its action, and forbids it for the others.
   if (delay !== undefined) return { $case: "delayMs", value: Math.round(durationToMs(delay)) };
   if (errno !== undefined) return { $case: "errno", value: errno };
-  if (attr) return { $case: "attributes", value: overrideOf(attr) };
+  if (attr) return { $case: "attributes", value: toAttributeOverride(attr) };
   if (!mistake) return { $case: "full", value: true };
   const { filling, maxOccurrences, maxLength } = mistake;
   return { $case: "mistake", value: { random: filling === "random", maxOccurrences, maxLength } };
 }
 
-function overrideOf(attr: NonNullable<IoChaos["attr"]>): AttributeOverride {
+function toAttributeOverride(attr: NonNullable<IoChaos["attr"]>): AttributeOverride {
   const override: AttributeOverride = { numbers: {}, times: {} };
   for (const [name, value] of Object.entries(attr)) {
     if (typeof value === "number") {

@@ -97,7 +97,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
 
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => getPeer(source, context));
-    const others = othersOf(spec, context);
+    const others = resolveTargetPeers(spec, context);
     const peers = (others ?? []).filter((other) => other.kind !== "outside").map(({ id }) => id);
     const packets = toPacketFault(spec);
 
@@ -110,7 +110,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
 
     const injections: Injection[] = [];
     for (const [{ component }, source] of zip(sources, candidates)) {
-      const { flows, podFlows } = flowsOf(source, candidates, others, spec, context);
+      const { flows, podFlows } = buildFlows(source, candidates, others, spec, context);
       if (flows.length + podFlows.length === 0) continue;
 
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
@@ -141,7 +141,7 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
   const parts = members
     .filter(({ unreachable }) => unreachable.length > 0)
     .map(({ member, unreachable }) =>
-      flowsOf(member, [member], unreachable, { ...spec, direction: "both" }, context),
+      buildFlows(member, [member], unreachable, { ...spec, direction: "both" }, context),
     );
   if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0)) {
     throw new NoTargetError(NO_LINK);
@@ -190,7 +190,7 @@ const peerId = (peer: Peer): string => (peer.kind === "outside" ? peer.name : pe
  * The peers from `target` and `externalTargets`. Undefined if neither is set, which means all
  * traffic.
  */
-function othersOf(
+function resolveTargetPeers(
   { target, externalTargets }: NetworkChaos,
   context: FaultContext,
 ): Peer[] | undefined {
@@ -207,7 +207,7 @@ function othersOf(
  * The flows of one source. Except for a partition, where it makes no difference, no packet may
  * match the flows of two sources.
  */
-function flowsOf(
+function buildFlows(
   source: Peer,
   sources: readonly Peer[],
   others: readonly Peer[] | undefined,

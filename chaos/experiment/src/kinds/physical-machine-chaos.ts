@@ -137,9 +137,9 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
       return {
         id: name,
         what: describe(spec, name),
-        hits: LOST.has(spec.action) ? hitsOf([name], context) : NOTHING_HIT,
+        hits: LOST.has(spec.action) ? computeHits([name], context) : NOTHING_HIT,
         kind: "sustained",
-        fault: faultOf(action, spec, name, nodes),
+        fault: buildFault(action, spec, name, nodes),
       };
     });
   },
@@ -192,7 +192,7 @@ function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext
 }
 
 /** What is hit when these nodes fail. */
-const hitsOf = (nodes: readonly string[], { components }: FaultContext): Hits => ({
+const computeHits = (nodes: readonly string[], { components }: FaultContext): Hits => ({
   leaders: components
     .filter(({ node, leader }) => leader && nodes.includes(node))
     .map(({ component }) => component),
@@ -211,7 +211,7 @@ export function powerOff(nodes: readonly string[], context: FaultContext): Injec
     id,
     peers,
     what: nameList(sorted),
-    hits: { ...hitsOf(sorted, context), isPowerFailure: true },
+    hits: { ...computeHits(sorted, context), isPowerFailure: true },
     kind: "sustained",
     fault,
   };
@@ -234,7 +234,7 @@ function shaped(
     peers,
     what: `network ${parts.text}`,
     shape: parts.text,
-    hits: hitsOf(parts.minority, context),
+    hits: computeHits(parts.minority, context),
     kind: "sustained",
     fault: partitionFault(parts),
   };
@@ -265,7 +265,7 @@ const pause = (target: string): Fault => encodeFault({ action: "pause", targets:
  * Builds the fault for one node.
  * @param all the nodes that the fault has chosen
  */
-function faultOf(
+function buildFault(
   action: Exclude<PhysicalMachineChaos["action"], "power-off">,
   spec: PhysicalMachineChaos,
   name: string,

@@ -22,7 +22,7 @@ const PODS = [
   pod("web", "w1", 20),
 ];
 
-function contextOf(holder: string, seed = 1): FaultContext {
+function createContext(holder: string, seed = 1): FaultContext {
   const candidates = PODS.filter(({ metadata }) => metadata.name.startsWith("db-"));
   const isHolder = ({ metadata }: Pod) => metadata.name === holder;
   return {
@@ -48,14 +48,14 @@ function contextOf(holder: string, seed = 1): FaultContext {
   } as unknown as FaultContext;
 }
 
-const inject = (kind: string, spec: object, context = contextOf("db-0")): Injection[] =>
+const inject = (kind: string, spec: object, context = createContext("db-0")): Injection[] =>
   faultKind(kind).injections({ mode: "all", ...spec }, context);
 const targets = (...args: Parameters<typeof inject>): string =>
   inject(...args)
     .map(({ what }) => what)
     .sort()
     .join("; ");
-const networkOf = ([injection]: Injection[]) =>
+const getNetworkFault = ([injection]: Injection[]) =>
   injection?.kind === "sustained" && injection.fault.kind?.$case === "network"
     ? injection.fault.kind.value
     : assert.fail("no network fault");
@@ -82,7 +82,8 @@ test("nodes are selected by a role", () => {
   );
   assert.equal(targets("CloudChaos", { action: "zone-outage", zoneOf: "primary" }), "w1, w2 in a");
   assert.throws(
-    () => inject("PhysicalMachineChaos", { action: "pause", zoneOf: "primary" }, contextOf("db-3")),
+    () =>
+      inject("PhysicalMachineChaos", { action: "pause", zoneOf: "primary" }, createContext("db-3")),
     /w4, which has no label/,
   );
 });
@@ -95,7 +96,7 @@ test("a holder is partitioned from its peers, and so is its node", () => {
     target: { mode: "all", selector: { peersOf: "primary" } },
   };
   assert.deepEqual(
-    networkOf(inject("NetworkChaos", spec)).podFlows.map(({ pod, addresses }) => [
+    getNetworkFault(inject("NetworkChaos", spec)).podFlows.map(({ pod, addresses }) => [
       pod?.uid,
       addresses.toSorted(),
     ]),
@@ -107,7 +108,9 @@ test("a holder is partitioned from its peers, and so is its node", () => {
     "network-partition": { peersOf: "primary", direction: "to" },
   };
   assert.deepEqual(
-    networkOf(inject("PhysicalMachineChaos", ofNode)).flows.map(({ from, to }) => `${from}>${to}`),
+    getNetworkFault(inject("PhysicalMachineChaos", ofNode)).flows.map(
+      ({ from, to }) => `${from}>${to}`,
+    ),
     ["w1>w2", "w1>w3", "w1>w4"],
   );
 });
@@ -126,21 +129,21 @@ const shapeOfNodes = (effect: object) => ({
 test("the seed decides the positions in a shape, whatever the order of the pods", () => {
   const isolated = (context: FaultContext) => inject("NetworkChaos", shapeOfPods, context)[0]?.id;
   const seeds = Array.from({ length: 30 }, (_, i) => i);
-  const bySeed = seeds.map((seed) => isolated(contextOf("db-0", seed)));
+  const bySeed = seeds.map((seed) => isolated(createContext("db-0", seed)));
   assert.equal(new Set(bySeed).size, 4);
   assert.deepEqual(
-    seeds.map((seed) => isolated({ ...contextOf("db-0", seed), pods: PODS.toReversed() })),
+    seeds.map((seed) => isolated({ ...createContext("db-0", seed), pods: PODS.toReversed() })),
     bySeed,
   );
 });
 
 test("a shape is arranged around a role", () => {
-  const context = () => contextOf("db-2");
+  const context = () => createContext("db-2");
   assert.equal(
     targets("NetworkChaos", { ...shapeOfPods, around: "primary" }, context()),
     "network between {db-2} and {db-0, db-1, db-3}",
   );
-  const bridge = networkOf(
+  const bridge = getNetworkFault(
     inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), context()),
   );
   assert.deepEqual(bridge.flows.map(({ from, to }) => `${from}>${to}`).sort(), ["w1>w2", "w2>w1"]);
@@ -149,7 +152,7 @@ test("a shape is arranged around a role", () => {
       inject(
         "PhysicalMachineChaos",
         shapeOfNodes({ shape: "bridge", around: "primary" }),
-        contextOf("db-3"),
+        createContext("db-3"),
       ),
     /not among the targets/,
   );
@@ -163,14 +166,14 @@ test("a shape that is resumed keeps its positions", () => {
     const [{ id, peers = [], what } = assert.fail("no injection")] = inject(
       kind,
       spec,
-      contextOf("db-0", 7),
+      createContext("db-0", 7),
     );
     const chosen = [
       { id, selectorKey: "." },
       ...peers.map((peer) => ({ id: peer, selectorKey: ".Target" })),
     ];
     for (const seed of [1, 2, 3]) {
-      assert.equal(targets(kind, spec, { ...contextOf("db-0", seed), chosen }), what);
+      assert.equal(targets(kind, spec, { ...createContext("db-0", seed), chosen }), what);
     }
   }
 });

@@ -179,7 +179,7 @@ export function selectPods(
     return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
   }
   const namespaces = getNamespaces(selector, defaultNamespace);
-  const nodeNames = nodesOf(nodes, selector);
+  const nodeNames = selectNodes(nodes, selector);
   return pods.filter(
     (pod) =>
       namespaces.includes(pod.metadata.namespace) &&
@@ -198,7 +198,7 @@ export function selectPods(
 }
 
 /** The nodes that `nodes` names or `nodeSelectors` finds; undefined if both are absent. */
-function nodesOf(
+function selectNodes(
   nodes: readonly Stored<Node>[],
   { nodes: named = [], nodeSelectors = {} }: PodSelector,
 ): Set<string> | undefined {

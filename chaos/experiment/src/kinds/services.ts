@@ -33,11 +33,13 @@ export function buildServices(
     namespace: metadata.namespace,
     name: metadata.name,
     addresses: (spec?.clusterIPs ?? []).filter((address) => address !== "None"),
-    endpoints: (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap(endpointsOf),
+    endpoints: (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap(
+      listEndpoints,
+    ),
   }));
 }
 
-function endpointsOf(slice: EndpointSlice): Endpoint[] {
+function listEndpoints(slice: EndpointSlice): Endpoint[] {
   if (slice.addressType === "FQDN") return [];
   const ports = slice.ports?.length ? slice.ports.map(({ port }) => port ?? 0) : [0];
   return (slice.endpoints ?? []).flatMap(({ addresses, hostname }) =>

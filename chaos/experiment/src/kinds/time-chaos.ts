@@ -62,7 +62,7 @@ function shift(
   const containerNames = named ?? pod.spec.containers.slice(0, 1).map(({ name }) => name);
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : getPodId(pod)}`;
-  const fault = faultOf(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
+  const fault = buildFault(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
   return {
     id: getPodId(pod),
     what,
@@ -72,7 +72,7 @@ function shift(
   };
 }
 
-function faultOf(
+function buildFault(
   pod: Stored<Pod>,
   component: Component | undefined,
   containers: string[],

@@ -37,7 +37,7 @@ export async function startClockFault(
     for (const id of roots.flatMap(processTree)) {
       try {
         shiftClock(id, { untilSeconds: nowSeconds + LEASE_SECONDS, offsetMs, owner }, nowSeconds);
-        shifted.set(`${id.pid}/${id.startTicks}`, { id, name: nameOf(id) });
+        shifted.set(`${id.pid}/${id.startTicks}`, { id, name: readProcessName(id) });
       } catch (error) {
         if (isAlive(id)) problems.add((error as Error).message);
       }
@@ -88,5 +88,5 @@ function processTree(id: ProcessId): ProcessId[] {
   return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(processTree)];
 }
 
-const nameOf = ({ pid }: ProcessId): string =>
+const readProcessName = ({ pid }: ProcessId): string =>
   afterLast(commandLine(pid).replace(/[\0 ].*/s, ""), "/");

@@ -31,7 +31,7 @@ export function whileStopped(
       if (
         !(
           waitUntilStopped(id.pid) &&
-          threadsOf(id.pid).every((thread) => isSafe(addressOf(id.pid, thread)))
+          listThreads(id.pid).every((thread) => isSafe(readInstructionPointer(id.pid, thread)))
         )
       ) {
         continue;
@@ -45,11 +45,11 @@ export function whileStopped(
   throw new Error(`process ${id.pid} could not be paused`);
 }
 
-const threadsOf = (pid: number): string[] => readdirSync(`/proc/${pid}/task`);
+const listThreads = (pid: number): string[] => readdirSync(`/proc/${pid}/task`);
 
 function waitUntilStopped(pid: number): boolean {
   for (let poll = 0; poll < MAX_POLLS; poll++) {
-    const states = threadsOf(pid).map(
+    const states = listThreads(pid).map(
       (thread) => parseStat(readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8"))?.state ?? "",
     );
     if (states.every((state) => STOPPED_STATES.has(state))) return true;
@@ -58,5 +58,5 @@ function waitUntilStopped(pid: number): boolean {
 }
 
 /** Returns a thread's instruction pointer, which is the last field of this file; see proc(5). */
-const addressOf = (pid: number, thread: string): number =>
+const readInstructionPointer = (pid: number, thread: string): number =>
   Number(readFileSync(`/proc/${pid}/task/${thread}/syscall`, "utf8").trim().split(" ").at(-1));

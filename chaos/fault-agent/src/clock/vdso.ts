@@ -44,16 +44,16 @@ export function readVdso(pid: number, memory: number): Vdso {
   }
   return {
     address,
-    functions: functionsOf(image),
-    free: { start: lengthOf(image), end: image.length },
+    functions: readFunctionAddresses(image),
+    free: { start: computeImageLength(image), end: image.length },
   };
 }
 
 const offset = (image: Buffer, at: number): number => Number(image.readBigUInt64LE(at));
 
 /** Returns the function addresses by name. In a vDSO, virtual addresses equal file offsets. */
-function functionsOf(image: Buffer): Map<string, number> {
-  const dynamic = segmentsOf(image).find(({ type }) => type === PT_DYNAMIC);
+function readFunctionAddresses(image: Buffer): Map<string, number> {
+  const dynamic = readSegments(image).find(({ type }) => type === PT_DYNAMIC);
   if (!dynamic) throw new Error("the vDSO has no dynamic segment");
   const entries = new Map<number, number>();
   for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16) {
@@ -72,13 +72,13 @@ function functionsOf(image: Buffer): Map<string, number> {
 }
 
 /** Returns the length of the library, including the section header table at its end. */
-function lengthOf(image: Buffer): number {
+function computeImageLength(image: Buffer): number {
   const sections = offset(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60);
-  const segments = segmentsOf(image).filter(({ type }) => type === PT_LOAD);
+  const segments = readSegments(image).filter(({ type }) => type === PT_LOAD);
   return Math.max(sections, ...segments.map(({ start, length }) => start + length));
 }
 
-function segmentsOf(image: Buffer): { type: number; start: number; length: number }[] {
+function readSegments(image: Buffer): { type: number; start: number; length: number }[] {
   const table = offset(image, 32);
   return Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
     const at = table + i * SEGMENT_BYTES;

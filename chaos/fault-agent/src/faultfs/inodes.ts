@@ -20,7 +20,7 @@ interface Inode {
 /** Makes the kernel look up the path again. */
 export const staleError = (): Error => errnoException("lookup", -os.errno.ESTALE);
 
-const keyOf = ({ dev, ino, mode }: BigIntStats): string =>
+const getInodeKey = ({ dev, ino, mode }: BigIntStats): string =>
   `${dev}:${ino}:${mode & BigInt(constants.S_IFMT)}`;
 
 /**
@@ -41,7 +41,7 @@ export class Inodes {
   /** @param root a descriptor of the volume's directory */
   constructor(root: number) {
     this.root = root;
-    this.add(keyOf(fstatSync(root, { bigint: true }))).references = Number.POSITIVE_INFINITY;
+    this.add(getInodeKey(fstatSync(root, { bigint: true }))).references = Number.POSITIVE_INFINITY;
   }
 
   /** Returns the names that lead from the root to an inode. */
@@ -68,7 +68,7 @@ export class Inodes {
     );
     if (fd === undefined) throw staleError();
     try {
-      if (keyOf(fstatSync(fd, { bigint: true })) !== this.get(id).key) throw staleError();
+      if (getInodeKey(fstatSync(fd, { bigint: true })) !== this.get(id).key) throw staleError();
       return use(fd);
     } finally {
       closeSync(fd);
@@ -81,7 +81,7 @@ export class Inodes {
    *   one that the kernel still knows
    */
   reference(parent: number, name: ByteString, stats: BigIntStats, isNew: boolean): number {
-    const key = keyOf(stats);
+    const key = getInodeKey(stats);
     const inode = (isNew ? undefined : this.byKey.get(key)) ?? this.add(key);
     inode.references++;
     this.moved(parent, name, stats);
@@ -90,7 +90,7 @@ export class Inodes {
 
   /** Records where a file is now. */
   moved(parent: number, name: ByteString, stats: BigIntStats): void {
-    const inode = this.byKey.get(keyOf(stats));
+    const inode = this.byKey.get(getInodeKey(stats));
     if (!inode) return;
     // If directories are moved behind this file system's back, one can appear below itself.
     for (let at: Inode | undefined = this.get(parent); at; at = at.location?.parent) {

@@ -47,7 +47,7 @@ async function divert(
 ): Promise<OwnedTable> {
   const name = `flt-${id}-${index}`;
   const tap = openTap(name, iface.network, receive);
-  const order = orderOf(id);
+  const order = hashToOrder(id);
   const mark = MARK + order;
   const rules = iface.matches.map((match) => `${match} fwd to ${name};`).join(" ");
   const back = `chain reinject { type filter hook ingress device ${name} priority 0; policy drop; meta mark set ${mark} fwd to ${iface.device}; }`;
@@ -67,7 +67,7 @@ async function divert(
 }
 
 /** Hashes a fault's ID to a number that is unlikely to collide. */
-function orderOf(id: string): number {
+function hashToOrder(id: string): number {
   let order = 0;
   for (const char of id) order = (order * 31 + char.charCodeAt(0)) % 2 ** ORDER_BITS;
   return order + 1;

@@ -19,7 +19,7 @@ export async function startStressFault(
   if (!fault) throw new Error("the stress task has no fault");
   const repeat = <T>(count: number, make: () => T) => Array.from({ length: count }, make);
   const workers = task.containers.flatMap((container) => {
-    const bytes = Math.floor(memoryOf(fault, container) / fault.memoryWorkers);
+    const bytes = Math.floor(computeMemoryBytes(fault, container) / fault.memoryWorkers);
     return [
       ...repeat(
         fault.cpuWorkers,
@@ -32,14 +32,14 @@ export async function startStressFault(
     ];
   });
   return {
-    effect: () => effectOf(workers),
+    effect: () => measureEffect(workers),
     async stop() {
       for (const worker of workers) worker.stop();
     },
   };
 }
 
-function memoryOf(
+function computeMemoryBytes(
   { memoryBytes, memoryPercent }: StressFault,
   { memoryBytes: limit, usedBytes }: StressedContainer,
 ): number {
@@ -47,7 +47,7 @@ function memoryOf(
   return memoryPercent > 0 ? (limit * memoryPercent) / 100 : Math.max(0, limit - usedBytes);
 }
 
-function effectOf(workers: readonly Worker[]) {
+function measureEffect(workers: readonly Worker[]) {
   const usages = workers.map((worker) => worker.usage());
   const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
   const cpuSeconds = sum(usages.map(({ cpuTicks }) => cpuTicks)) / TICKS_PER_SECOND;

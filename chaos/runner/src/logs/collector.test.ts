@@ -71,7 +71,7 @@ function clusterWithLogs() {
   return { cluster, restart, print };
 }
 
-const textsOf = (entries: readonly LogEntry[] = []) => entries.map(({ text }) => text);
+const listTexts = (entries: readonly LogEntry[] = []) => entries.map(({ text }) => text);
 
 test("logs outlive the container and the pod, each line is there once, and events are between them", async () => {
   const { cluster, restart, print } = clusterWithLogs();
@@ -100,7 +100,7 @@ test("logs outlive the container and the pod, each line is there once, and event
   };
 
   const { runs } = await cluster.run(spec);
-  assert.deepEqual(textsOf(runs[0]?.logs.entries), [
+  assert.deepEqual(listTexts(runs[0]?.logs.entries), [
     "twice",
     "twice",
     "Unhealthy: refused",
@@ -195,7 +195,7 @@ test("an excerpt has what is closest to the moments, and a chatty container does
     ...Array.from({ length: 1000 }, (_, i) => line("chatty", i)),
     line("quiet", 900),
   ];
-  assert.deepEqual(textsOf(excerpt(entries, [500], 4)), [
+  assert.deepEqual(listTexts(excerpt(entries, [500], 4)), [
     "chatty499",
     "chatty500",
     "chatty501",

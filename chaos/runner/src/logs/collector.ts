@@ -148,7 +148,7 @@ export class LogCollector {
     const namespace = target?.metadata.namespace;
     const components = [
       ...hits.leaders,
-      ...(target && namespace === SYSTEM_NAMESPACE ? componentsOf(target) : []),
+      ...(target && namespace === SYSTEM_NAMESPACE ? listComponentLabels(target) : []),
     ];
     for (const component of components) this.components.add(component);
     if (components.length > 0) this.namespaces.add(SYSTEM_NAMESPACE);
@@ -244,7 +244,7 @@ export class LogCollector {
     if (WORKLOAD_LABEL in labels || !this.namespaces.has(namespace)) return false;
     return (
       namespace !== SYSTEM_NAMESPACE ||
-      componentsOf({ metadata }).some((component) => this.components.has(component))
+      listComponentLabels({ metadata }).some((component) => this.components.has(component))
     );
   }
 
@@ -348,5 +348,5 @@ export class LogCollector {
   }
 }
 
-const componentsOf = ({ metadata }: Pick<Pod, "metadata">): string[] =>
+const listComponentLabels = ({ metadata }: Pick<Pod, "metadata">): string[] =>
   COMPONENT_LABELS.map((label) => metadata.labels?.[label]).filter((name) => name !== undefined);

@@ -54,12 +54,12 @@ const TALLIES = {
 export function buildStory({ experiment, verdict, runs }: Outcome): Story {
   const stories = runs.map((run, i): RunStory => {
     const evaluation = evaluateRun(run, experiment.spec.expect);
-    return { run, number: i + 1, ...evaluation, headline: headlineOf(evaluation, [run]) };
+    return { run, number: i + 1, ...evaluation, headline: formatHeadline(evaluation, [run]) };
   });
   const agreeing = stories.filter((story) => story.verdict === verdict);
   const featured = agreeing.find(({ run }) => correctnessFailures(run).length > 0) ?? agreeing[0];
   if (!featured) throw new Error(`no run has the experiment's verdict, ${verdict}`);
-  const headline = verdict === "passed" ? headlineOf(featured, runs) : featured.headline;
+  const headline = verdict === "passed" ? formatHeadline(featured, runs) : featured.headline;
   const tally =
     runs.length > 1 ? `${agreeing.length} of ${runs.length} runs ${TALLIES[verdict]}` : "";
   return {
@@ -71,7 +71,10 @@ export function buildStory({ experiment, verdict, runs }: Outcome): Story {
   };
 }
 
-function headlineOf({ verdict, reasons: [first = ""] }: Evaluation, runs: readonly Run[]): string {
+function formatHeadline(
+  { verdict, reasons: [first = ""] }: Evaluation,
+  runs: readonly Run[],
+): string {
   if (verdict === "passed") return whatHeld(runs);
   if (first === INTERRUPTED) return "the experiment was interrupted";
   return first.startsWith("the host was busy") ? "the host was too busy for a verdict" : first;

@@ -63,7 +63,7 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
   const faults = run.faults
     .slice(0, MAX_SHAPES)
     .map((fault) => ({ ...fault, ...relative(fault.fromMs, fault.toMs) }));
-  const axis = new TimeAxis(startOf(run), untilMs - injectedMs);
+  const axis = new TimeAxis(computeStartMs(run), untilMs - injectedMs);
   const marks = run.events
     .filter(({ mark }) => mark)
     .map(({ atMs, text }) => ({ atMs: atMs - injectedMs, text }));
@@ -103,7 +103,7 @@ ${eventList(numbered, marks.length - numbered.length)}`;
 
 type Relative = (fromMs: number, toMs: number) => Period;
 
-function startOf({
+function computeStartMs({
   observations: { series, injectedMs, endMs, steadyMs = injectedMs },
   faults,
   workloads,

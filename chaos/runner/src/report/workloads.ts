@@ -62,7 +62,7 @@ export function findCulprits({ kind, operations }: Anomaly): History {
  * A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no
  * further apart are left out.
  */
-function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
+function buildRows(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
   const { operations, kind } = anomaly;
   const culprits = new Set(findCulprits(anomaly));
   const hasKeys = operations.some(({ key }) => key !== operations[0]?.key);
@@ -105,7 +105,7 @@ function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit
 }
 
 function anomalyTable(anomaly: Anomaly): string {
-  const [head = [], ...rows] = rowsOf(anomaly, ROWS_IN_TEXT).map(({ cells }) => cells);
+  const [head = [], ...rows] = buildRows(anomaly, ROWS_IN_TEXT).map(({ cells }) => cells);
   return table([head.map((title) => title.toUpperCase()), ...rows]).trimEnd();
 }
 
@@ -136,7 +136,7 @@ export const anomaliesText = (runs: readonly RunResult[]): string =>
 export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: boolean }): string {
   const { summary, operations } = anomaly;
   const tableOf = (maxRows: number) => {
-    const [head, ...rows] = rowsOf(anomaly, maxRows);
+    const [head, ...rows] = buildRows(anomaly, maxRows);
     const titles = head?.cells ?? [];
     const body = rows.map(({ cells, isCulprit }) => {
       if (cells.length === 1) {

@@ -105,7 +105,7 @@ export class RoleTracker {
       const found = await Promise.all(
         needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })),
       );
-      const problems = found.flatMap(({ role, ...observation }) => problemOf(role, observation));
+      const problems = found.flatMap(({ role, ...observation }) => listProblems(role, observation));
       if (problems.length === 0) {
         return new Map(
           found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]),
@@ -132,7 +132,7 @@ export class RoleTracker {
     const polling = { timeoutMs: limitMs, intervalMs: RECOVERY_POLL_MS, signal };
     await waitFor(clock, polling, async () => {
       const problems = await Promise.all(
-        this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))),
+        this.tracked.map(async (tracked) => listProblems(tracked.role, await this.check(tracked))),
       );
       texts = problems.flat().map(({ text }) => text);
       return texts.length === 0;
@@ -202,7 +202,7 @@ export class RoleTracker {
 const describeSource = ({ lease, service }: Role): string | undefined =>
   lease ? `the Lease ${lease}` : service && `the Service ${service}`;
 
-function problemOf(role: Role, { holders, why }: Observation): { role: Role; text: string }[] {
+function listProblems(role: Role, { holders, why }: Observation): { role: Role; text: string }[] {
   if (!holders) return [{ role, text: `it is unknown who holds the role ${role.name}: ${why}` }];
   if (holders.length === 0) return [{ role, text: `nobody holds the role ${role.name}: ${why}` }];
   if (holders.length === 1 || role.holders === "many") return [];

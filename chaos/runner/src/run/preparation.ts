@@ -100,12 +100,12 @@ export async function preparePods(
   }
 }
 
-const statusesOf = (pod: Pod | undefined) => [
+const listContainerStatuses = (pod: Pod | undefined) => [
   ...(pod?.status?.initContainerStatuses ?? []),
   ...(pod?.status?.containerStatuses ?? []),
 ];
 const isReady = (pod: Pod | undefined): boolean => pod !== undefined && isPodReady(pod);
 const containerIds = (pod: Pod | undefined): string =>
-  statusesOf(pod)
+  listContainerStatuses(pod)
     .map(({ containerID }) => containerID)
     .join();

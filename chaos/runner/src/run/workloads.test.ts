@@ -29,7 +29,7 @@ function duringFault(behavior: Behavior): SimulatedCluster {
   return cluster;
 }
 
-const reportsOf = (outcome: Awaited<ReturnType<typeof run>>) => ({
+const renderReports = (outcome: Awaited<ReturnType<typeof run>>) => ({
   text: summary(outcome),
   html: toHtml(outcome, [], ""),
   markdown: toMarkdown(outcome, []),
@@ -42,7 +42,7 @@ test("lost writes are the headline of every report, followed by the operations, 
   const outcome = await run(cluster);
   assert.ok(outcome.runs[0]?.load.isBusy);
   const headline = "20 of \\d+ acknowledged writes were lost when worker1 lost power";
-  const { text, html, markdown, junit, json } = reportsOf(outcome);
+  const { text, html, markdown, junit, json } = renderReports(outcome);
   assert.match(
     text,
     new RegExp(`^FAILED: ${headline}\n.*client \\d +add \\d+ +ok, but lost\n.*… 14 more`, "s"),
@@ -155,7 +155,7 @@ test("a Secret's value reaches the pods but no report, and a missing key aborts"
   cluster.onFault = () => {
     values = cluster.api.all(Secrets).flatMap(({ data }) => Object.values(data ?? {}));
   };
-  const reports = Object.values(reportsOf(await run(cluster, withKey("password")))).join();
+  const reports = Object.values(renderReports(await run(cluster, withKey("password")))).join();
   assert.deepEqual(values, [encoded, encoded]);
   assert.ok(!reports.includes("hunter2") && !reports.includes(encoded));
   const { verdict, reasons } = await run(cluster, withKey("pw"));
@@ -199,7 +199,7 @@ function runJob(exitCode: number | undefined) {
 
 test("only a check that runs and fails is a correctness failure", async () => {
   assert.deepEqual((await runJob(0)).reasons, []);
-  const failed = reportsOf(await runJob(1));
+  const failed = renderReports(await runJob(1));
   assert.match(failed.text, /^FAILED: check balance failed with exit code 1: 3 accounts/);
   assert.match(
     failed.markdown,

@@ -241,7 +241,7 @@ export class SimulatedCluster {
           const { status, body = "", delayMs = 1 } = this.serve(path);
           await sleep(clock, delayMs, signal);
           signal?.throwIfAborted();
-          return { status, headers: {}, body: chunksOf(body) };
+          return { status, headers: {}, body: toChunks(body) };
         },
         close: () => {},
       }),
@@ -249,7 +249,7 @@ export class SimulatedCluster {
       serviceUrls: unused,
       openTunnel: unused,
       readLog: async () => this.task!.log,
-      streamLog: async (request) => chunksOf(this.log(request)),
+      streamLog: async (request) => toChunks(this.log(request)),
       env: {},
     };
   }
@@ -257,6 +257,6 @@ export class SimulatedCluster {
 
 const ready = (status: string) => ({ conditions: [{ type: "Ready", status }] });
 
-async function* chunksOf(text: string): AsyncGenerator<Uint8Array> {
+async function* toChunks(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }

@@ -32,10 +32,10 @@ export async function findLeader(
   component: string,
   { view, etcdLeader }: LeaderDeps,
 ): Promise<string> {
-  return component === "etcd" ? etcdLeader() : holderOf(component, view);
+  return component === "etcd" ? etcdLeader() : getLeaseHolder(component, view);
 }
 
-const holderOf = (component: string, { leases }: ClusterView): string =>
+const getLeaseHolder = (component: string, { leases }: ClusterView): string =>
   leases.lister.get(component, "kube-system")?.spec?.holderIdentity ?? "";
 
 /**
@@ -51,7 +51,7 @@ export async function nextLeader(
 ): Promise<NextLeader | "never"> {
   const { clock, view } = deps;
   if (component !== "etcd") {
-    const identity = () => holderOf(component, view);
+    const identity = () => getLeaseHolder(component, view);
     // A watch that lags may still deliver an election from before the fault.
     const earliestMs = clock.now() - MAX_CLOCK_SKEW_MS;
     const isEarlier = () =>

@@ -2,14 +2,14 @@ import type { EndpointSlice, Pod } from "@flotilla/api";
 import type { Hits } from "@flotilla/chaos-experiment";
 import { isReady, unreadyPod } from "./unready.ts";
 
-const ownerOf = ({ metadata }: Pod) =>
+const findOwner = ({ metadata }: Pod) =>
   metadata.ownerReferences?.find(({ controller }) => controller);
 
 /** Counts the ready pods of each owner that are not lost. */
 function readyByOwner(pods: readonly Pod[], isLost: (pod: Pod) => boolean): Map<string, number> {
   const counts = new Map<string, number>();
   for (const pod of pods) {
-    const owner = ownerOf(pod);
+    const owner = findOwner(pod);
     if (!owner || isLost(pod) || !isReady(pod)) continue;
     counts.set(owner.uid, (counts.get(owner.uid) ?? 0) + 1);
   }
@@ -38,7 +38,7 @@ export class Replacements {
     for (const uid of hits.pods) this.lost.add(uid);
     const before = readyByOwner(pods, () => false);
     for (const pod of pods) {
-      const owner = ownerOf(pod);
+      const owner = findOwner(pod);
       if (!owner || !this.isLost(pod) || ["DaemonSet", "Node"].includes(owner.kind)) continue;
       this.desired.set(
         owner.uid,
@@ -78,9 +78,9 @@ export class Replacements {
     return [...this.desired]
       .filter(([uid, count]) => (ready.get(uid) ?? 0) < count)
       .flatMap(([uid]) => {
-        const ownedPods = pods.filter((pod) => ownerOf(pod)?.uid === uid);
+        const ownedPods = pods.filter((pod) => findOwner(pod)?.uid === uid);
         const starting = ownedPods.filter((pod) => !this.isLost(pod) && !isReady(pod));
-        const owner = ownerOf(ownedPods[0] ?? ({ metadata: {} } as Pod));
+        const owner = findOwner(ownedPods[0] ?? ({ metadata: {} } as Pod));
         return starting.length > 0
           ? starting.map(unreadyPod)
           : [

@@ -78,7 +78,7 @@ export function parseCompletion(
 
   return {
     type,
-    value: hasResult ? resultOf(fields, isList) : invocation.value,
+    value: hasResult ? parseResult(fields, isList) : invocation.value,
     ...text("error"),
     ...text("node"),
     ...text("term"),
@@ -87,7 +87,7 @@ export function parseCompletion(
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
 
-function resultOf(fields: Record<string, unknown>, isList: boolean): Value {
+function parseResult(fields: Record<string, unknown>, isList: boolean): Value {
   const { value } = fields;
   if (isList) {
     if (Array.isArray(value) && value.every(isInteger)) return value;

@@ -122,7 +122,7 @@ function controlBackend(
       const kubeletWarnings =
         (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
       return {
-        ...statusOf(snapshot, server, failover),
+        ...buildStatus(snapshot, server, failover),
         warnings: [
           ...hostWarnings(snapshot.nodes),
           ...kubeletWarnings,
@@ -154,7 +154,7 @@ function controlBackend(
   };
 }
 
-function statusOf(
+function buildStatus(
   snapshot: ClusterSnapshot,
   server: string,
   failover: Failover,

@@ -24,7 +24,7 @@ type Component = StatusReply["components"][number];
  * Returns a node's state according to its Ready condition. If a kubelet stops reporting, there is
  * no way to know from here whether its host is running.
  */
-function stateOf({ status }: Node): string {
+function getNodeState({ status }: Node): string {
   const ready = status?.conditions?.find(({ type }) => type === "Ready")?.status;
   return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
 }
@@ -34,7 +34,7 @@ export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
     name: node.metadata.name!,
     role: CONTROL_PLANE in (node.metadata.labels ?? {}) ? "control-plane" : "worker",
     address: getInternalIp(node),
-    state: stateOf(node),
+    state: getNodeState(node),
     runtime: node.status?.nodeInfo?.containerRuntimeVersion?.split("://")[0] ?? "",
   }));
 
@@ -42,7 +42,7 @@ export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
  * Returns the name of a system pod's component. Static pods have the label `component`, and addons
  * `k8s-app`.
  */
-const nameOf = ({ metadata }: Pod): string | undefined =>
+const getComponentName = ({ metadata }: Pod): string | undefined =>
   metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
 const addName = (entry: Omit<Component, "name" | "leader">) => ({
@@ -65,7 +65,7 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
 
   const others: Omit<Component, "name" | "leader">[] = [];
   for (const pod of pods) {
-    const component = nameOf(pod);
+    const component = getComponentName(pod);
     const node = pod.spec?.nodeName;
     if (!component || !node) continue;
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";

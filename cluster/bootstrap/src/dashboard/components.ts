@@ -92,7 +92,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
       for (const pod of pods.items) {
         const key: Key<"process"> = `process/${pod.spec.nodeName}/${pod.metadata.labels?.["component"]}`;
         const before = live.get(key);
-        const entry = entryOf(pod);
+        const entry = toProcessEntry(pod);
         set(key, entry);
         if (!before || before.restarts >= entry.restarts) continue;
 
@@ -122,7 +122,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
   };
 }
 
-function entryOf({ status }: Pod): ProcessEntry {
+function toProcessEntry({ status }: Pod): ProcessEntry {
   const [container] = status?.containerStatuses ?? [];
   const startedAt = Date.parse(container?.state?.running?.startedAt ?? "");
   const isRunning =

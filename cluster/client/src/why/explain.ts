@@ -46,7 +46,7 @@ export async function explainTarget(
   if (!named || !type) {
     const snapshot = await readSnapshot({ api, control, clock }, status);
     const found = explainCluster(snapshot);
-    const warnings = [...status.warnings, ...(census ? totalsOf(census) : [])];
+    const warnings = [...status.warnings, ...(census ? describeTotals(census) : [])];
     return {
       snapshot,
       found: requested
@@ -76,7 +76,7 @@ export async function explainTarget(
 }
 
 /** Returns sentences with the totals of a large cluster, whose explanations are only examples. */
-function totalsOf({ groups, unreadyPodCount, unreadyPods }: Census): string[] {
+function describeTotals({ groups, unreadyPodCount, unreadyPods }: Census): string[] {
   const nodes = groups
     .filter(({ nodes, ready }) => ready < nodes)
     .map(

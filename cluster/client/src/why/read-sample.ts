@@ -87,7 +87,7 @@ export async function readSample(
   }
   if (subject?.kind === Pods.kind) add(Pods, [subject]);
   const withoutEndpoints = (service: Service) =>
-    census.servicesWithoutEndpoints.includes(idOf(service));
+    census.servicesWithoutEndpoints.includes(getObjectId(service));
   const owners = subject
     ? [subject]
     : [
@@ -97,7 +97,7 @@ export async function readSample(
   const podQueries = [
     ...all(Nodes).map(({ metadata }) => ({ fieldSelector: `spec.nodeName=${metadata.name}` })),
     ...owners
-      .map((owner) => podsOf(owner))
+      .map((owner) => buildPodQuery(owner))
       .filter((query) => query !== undefined && query !== null),
   ];
   await Promise.all(
@@ -129,7 +129,7 @@ export async function readSample(
   return result;
 }
 
-const idOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
+const getObjectId = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 const selects = ({ metadata, spec }: Service, pod: Pod): boolean =>
   metadata.namespace === pod.metadata.namespace &&
@@ -149,7 +149,7 @@ interface Selecting extends KubeObject {
 }
 
 /** Returns the query for the pods that the rules about an object need, if there is one. */
-function podsOf(object: KubeObject): ListOptions | undefined {
+function buildPodQuery(object: KubeObject): ListOptions | undefined {
   const { kind, metadata, spec, status } = object as Selecting;
   const { namespace } = metadata;
   const matching = (labels: object | undefined) =>

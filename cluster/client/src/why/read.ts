@@ -84,8 +84,8 @@ export async function readSnapshot(
     ),
   );
   const nodes = status.nodes.filter(({ name, pool }) => !pool || readNodes.has(name));
-  kinds.set(ComponentStates.kind, componentStatesOf({ ...status, nodes }));
-  kinds.set(PodSockets.kind, await socketsOf(new ClusterSnapshot(kinds, clock.now()), control));
+  kinds.set(ComponentStates.kind, listComponentStates({ ...status, nodes }));
+  kinds.set(PodSockets.kind, await fetchSockets(new ClusterSnapshot(kinds, clock.now()), control));
   for (const [kind, objects] of await readKinds(
     api,
     clock,
@@ -121,7 +121,7 @@ async function readKinds(
  * Queries flotillad for the listening ports of the pods behind Services. Empty if it can't report
  * them.
  */
-async function socketsOf(
+async function fetchSockets(
   snapshot: ClusterSnapshot,
   control: Pick<Control, "call">,
 ): Promise<PodSocket[]> {
@@ -151,7 +151,7 @@ async function socketsOf(
  * Returns the states of the components. Components of a stopped node are omitted, since the node's
  * state explains theirs.
  */
-function componentStatesOf({
+function listComponentStates({
   nodes,
   components,
 }: Pick<StatusReply, "nodes" | "components">): ComponentState[] {

@@ -6,7 +6,7 @@ import { divideNetworkFault, GATEWAY, listLoadBalancerFlows } from "./network-pa
 const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${name}`]));
 
 /** Returns the peers that each host's part selects. */
-function peersOf(
+function listPeersByHost(
   flows: { from: string; to: string }[],
   what: Partial<NetworkFault>,
 ): Record<string, string[]> {
@@ -26,8 +26,8 @@ function peersOf(
 
 test("the receiver drops packets, and the sender delays them", () => {
   const flows = [{ from: "cp1", to: "cp2" }];
-  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), { cp2: ["mac of cp1"] });
-  assert.deepEqual(peersOf(flows, { delayMs: 100 }), { cp1: ["mac of cp2"] });
+  assert.deepEqual(listPeersByHost(flows, { lossPermille: 1000 }), { cp2: ["mac of cp1"] });
+  assert.deepEqual(listPeersByHost(flows, { delayMs: 100 }), { cp1: ["mac of cp2"] });
 });
 
 test("all hosts take part in isolating a node, including the gateway", () => {
@@ -36,12 +36,14 @@ test("all hosts take part in isolating a node, including the gateway", () => {
     { from: "", to: "cp1" },
   ];
   const parts = { cp1: [""], cp2: ["mac of cp1"], gateway: ["mac of cp1"] };
-  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), parts);
-  assert.deepEqual(peersOf(flows, { delayMs: 100 }), parts);
+  assert.deepEqual(listPeersByHost(flows, { lossPermille: 1000 }), parts);
+  assert.deepEqual(listPeersByHost(flows, { delayMs: 100 }), parts);
 });
 
 test("a peer without an interface selects no packets, rather than all", () => {
-  assert.deepEqual(peersOf([{ from: "stopped", to: "cp2" }], { lossPermille: 1000 }), { cp2: [] });
+  assert.deepEqual(listPeersByHost([{ from: "stopped", to: "cp2" }], { lossPermille: 1000 }), {
+    cp2: [],
+  });
 });
 
 test("a node that is cut off from all control plane nodes also loses their load balancer", () => {

@@ -74,7 +74,7 @@ export function members({
       { traceAfter: traces.position(node) },
       { timeoutMs: TIMEOUT_MS },
     );
-    live.set(key, { ...entryOf(reply), hasTrace: true });
+    live.set(key, { ...toMemberEntry(reply), hasTrace: true });
     traces.report(node, reply);
     const newChanges = reply.changes.filter(({ atMs }) => atMs > (seenMs.get(node) ?? sinceMs));
     for (const { role, term, atMs: at } of newChanges) {
@@ -125,7 +125,7 @@ export function members({
   };
 }
 
-function entryOf({
+function toMemberEntry({
   id,
   role,
   learner,

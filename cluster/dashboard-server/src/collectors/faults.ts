@@ -25,7 +25,7 @@ export function faultList({
         const key: Key<"fault"> = `fault/${fault.id}`;
         const before = live.get(key);
         // A fault that targets a leader keeps its initial target.
-        const entry = before ? { ...before, hits: fault.hits } : entryOf(fault, live);
+        const entry = before ? { ...before, hits: fault.hits } : toFaultEntry(fault, live);
         live.set(key, entry);
         if (!before) {
           live.report({
@@ -53,7 +53,7 @@ function isPreparation({ fault }: ActiveFault): boolean {
   return name !== undefined && FAULTS[name].isPreparation === true;
 }
 
-function entryOf(active: ActiveFault, live: LiveTable): FaultEntry {
+function toFaultEntry(active: ActiveFault, live: LiveTable): FaultEntry {
   const fault = active.fault!;
   const kind = fault.kind!;
   const spec = decodeFault(fault);
@@ -82,7 +82,7 @@ function listTargets(kind: NonNullable<Fault["kind"]>, live: LiveTable): Key[] {
       return [`process/${kind.value.node}/kube-apiserver`];
     default:
       return "target" in kind.value && kind.value.target
-        ? targetsOf(kind.value.target, live)
+        ? resolveTargetKeys(kind.value.target, live)
         : nodeTargets(findFaultNode({ kind }));
   }
 }
@@ -100,7 +100,7 @@ function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "ta
  */
 const nodeTargets = (node: string | undefined): Key[] => (node ? [`node/${node}`] : []);
 
-function targetsOf(text: string, live: LiveTable): Key[] {
+function resolveTargetKeys(text: string, live: LiveTable): Key[] {
   const nodes = [...listEntries(live.table, "node")].map(([key]) => key.slice("node/".length));
   const components = [...listEntries(live.table, "process")].map(([key]): Component => {
     const [, node, component] = key.split("/") as [string, string, string];

@@ -69,7 +69,7 @@ export async function edit(
 
       const current = withoutManagers(await api.get(type, before.metadata));
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
-      const others = changesOf(before, current);
+      const others = listChanges(before, current);
       if (others.length > 0 || attempt === ATTEMPTS) {
         throw new EditConflictError((error as ApiError).message, others, current, merged, {
           cause: error,
@@ -91,7 +91,7 @@ const SERVER_MANAGED =
   /^(status|metadata\.(resourceVersion|generation|uid|creationTimestamp))(\.|$)/;
 
 /** Returns the fields in which two versions of an object differ, each with its new value. */
-function changesOf(before: KubeObject, after: KubeObject): { field: string; message: string }[] {
+function listChanges(before: KubeObject, after: KubeObject): { field: string; message: string }[] {
   const walk = (patch: object, path: string): { field: string; message: string }[] =>
     Object.entries(patch).flatMap(([key, value]) => {
       const field = path ? `${path}.${key}` : key;

@@ -3,7 +3,8 @@ import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ObjectKind } from "@flotilla/recording";
 
-const nameOf = (type: ResourceType<unknown>): string => `${getApiVersion(type)}/${type.resource}`;
+const formatTypeName = (type: ResourceType<unknown>): string =>
+  `${getApiVersion(type)}/${type.resource}`;
 /** Formats a resource as kubectl does, such as "deployments.apps". */
 export const formatResource = ({ resource, group }: ResourceType<unknown>): string =>
   [resource, group].filter(Boolean).join(".");
@@ -16,7 +17,7 @@ export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
     if (kinds.has(formatResource(type)) || !verbs.includes("list") || !verbs.includes("get")) {
       continue;
     }
-    kinds.set(formatResource(type), { type: nameOf(type), kind, group, namespaced });
+    kinds.set(formatResource(type), { type: formatTypeName(type), kind, group, namespaced });
   }
   return [...kinds.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
 }

@@ -24,7 +24,7 @@ export function editorRoutes(
     try {
       return { done: await connect(fn) };
     } catch (error) {
-      return { problem: problemOf(error) };
+      return { problem: toProblem(error) };
     }
   };
 
@@ -33,7 +33,7 @@ export function editorRoutes(
     "GET list": (query) =>
       respond(async (api) => {
         const at = { namespace: query.get("namespace") ?? undefined };
-        return listOf(
+        return toObjectList(
           await api.get<Table>(typeNamed(query.get("type") ?? ""), at, {
             accept: AS_TABLE,
             limit: MAX_ROWS,
@@ -73,7 +73,7 @@ function onlyOne(text: string): KubeObject {
   return object!;
 }
 
-function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
+function toObjectList({ columnDefinitions, rows, metadata }: Table): ObjectList {
   const columns = columnDefinitions ?? [];
   const shown = [...columns.keys()].filter((at) => !columns[at]!.priority);
   return {
@@ -94,7 +94,7 @@ function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
  * Converts an error to the problem that the editor shows.
  * @throws the error unless it is a user error or comes from the API server
  */
-function problemOf(error: unknown): Problem {
+function toProblem(error: unknown): Problem {
   if (error instanceof UsageError) return { message: error.message };
   if (error instanceof EditConflictError) {
     const { message, causes, latest, merged } = error;

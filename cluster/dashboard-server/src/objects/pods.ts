@@ -19,7 +19,8 @@ const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod
   labels?.["tier"] === "control-plane" &&
   annotations?.["kubernetes.io/config.mirror"] !== undefined;
 
-const keyOf = ({ metadata: { namespace, name } }: Pod): Key<"pod"> => `pod/${namespace}/${name}`;
+const getPodKey = ({ metadata: { namespace, name } }: Pod): Key<"pod"> =>
+  `pod/${namespace}/${name}`;
 
 /**
  * With more pods than this, those that don't run on real nodes are unlisted: they have no entry, no
@@ -52,10 +53,10 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
     type: Pods,
     // Unlike a list from the watch cache, a consistent one has pages.
     options: { consistentRead: true },
-    keyOf: (pod) => (unlisted.has(keyOf(pod)) ? undefined : keyOf(pod)),
+    keyOf: (pod) => (unlisted.has(getPodKey(pod)) ? undefined : getPodKey(pod)),
     set(pod, at, isInitial) {
       if (isControlPlanePod(pod)) return;
-      const key = keyOf(pod);
+      const key = getPodKey(pod);
       const before = known.get(key);
       const current = podState(pod, at);
       const { entry } = current;
@@ -96,7 +97,7 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
  * Returns the workload of a pod. The pods of a Deployment belong to a ReplicaSet whose name ends in
  * the hash of the template.
  */
-function ownerOf(pod: Pod): Key<"workload"> | undefined {
+function findWorkloadKey(pod: Pod): Key<"workload"> | undefined {
   const owner = getControllerRef(pod);
   if (!owner) return undefined;
   const hash = pod.metadata.labels?.["pod-template-hash"];
@@ -110,7 +111,7 @@ function ownerOf(pod: Pod): Key<"workload"> | undefined {
 
 export function podState(pod: Pod, nowMs: number): PodState {
   const { status, restarts } = summarizePod(pod, nowMs);
-  const owner = ownerOf(pod);
+  const owner = findWorkloadKey(pod);
   const controller = getControllerRef(pod);
   const addresses = pod.status?.podIPs?.map(({ ip }) => ip).filter((ip) => ip !== undefined);
   const entry: PodEntry = {

@@ -5,17 +5,17 @@ import type { ObjectView } from "./view.ts";
 
 const REVISION = "deployment.kubernetes.io/revision";
 
-const keyOf = ({ metadata: { namespace, name } }: ReplicaSet): Key<"replicaset"> =>
+const getReplicaSetKey = ({ metadata: { namespace, name } }: ReplicaSet): Key<"replicaset"> =>
   `replicaset/${namespace}/${name}`;
 
 /** Tracks ReplicaSets, and reports when one is created or scaled. */
 export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
   return {
     type: ReplicaSets,
-    keyOf,
+    keyOf: getReplicaSetKey,
     set(object, at, isInitial) {
       const { metadata, spec, status } = object;
-      const key = keyOf(object);
+      const key = getReplicaSetKey(object);
       const controller = getControllerRef(object);
       const owner: { owner?: Key<"workload"> } = controller
         ? { owner: `workload/${metadata.namespace}/${controller.kind}/${controller.name}` }

@@ -36,7 +36,7 @@ function reports(
     options: { fieldSelector },
     set(event, at, isInitial) {
       const { kind = "", namespace, name } = event.involvedObject;
-      const object = keyOf(kind, namespace, name);
+      const object = buildObjectKey(kind, namespace, name);
       if (!isInitial && !unlisted.has(object as Key<"pod">)) {
         live.report(convert(object, event, at));
       }
@@ -45,7 +45,7 @@ function reports(
   };
 }
 
-function keyOf(
+function buildObjectKey(
   kind: string,
   namespace: string | undefined,
   name: string | undefined,

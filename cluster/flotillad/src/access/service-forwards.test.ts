@@ -41,7 +41,7 @@ after(() => {
 
 const service = (name: string, spec: Service["spec"]) =>
   api.seed(Services, { metadata: { namespace: "d", name }, spec });
-const targetsOf = async (name: string) => {
+const fetchTargets = async (name: string) => {
   const urls = await forwards.urls("d", name);
   return Promise.all(
     urls.map(async (url) => (await (await fetch(url.replace("https", "http"))).text()).trim()),
@@ -73,10 +73,10 @@ test("every TCP port of a Service gets a port on the host", async () => {
     ],
   });
 
-  assert.deepEqual(await targetsOf("plain"), ["10.96.0.7:80"]);
-  assert.deepEqual(await targetsOf("open"), ["172.30.0.21:32767"]);
+  assert.deepEqual(await fetchTargets("plain"), ["10.96.0.7:80"]);
+  assert.deepEqual(await fetchTargets("open"), ["172.30.0.21:32767"]);
   assert.match((await forwards.urls("d", "open"))[0]!, /^https:/);
-  assert.deepEqual(await targetsOf("headless"), ["10.244.1.5:8080"]);
+  assert.deepEqual(await fetchTargets("headless"), ["10.244.1.5:8080"]);
 });
 
 test("the endpoints of a headless Service take turns, and one that refuses is not hidden", async () => {
@@ -96,8 +96,8 @@ test("the endpoints of a headless Service take turns, and one that refuses is no
   });
 
   for (let round = 0; round < 2; round++) {
-    assert.deepEqual(await targetsOf("half-dead"), ["10.244.1.5:80"]);
-    await assert.rejects(targetsOf("half-dead"), /fetch failed/);
+    assert.deepEqual(await fetchTargets("half-dead"), ["10.244.1.5:80"]);
+    await assert.rejects(fetchTargets("half-dead"), /fetch failed/);
   }
 });
 
@@ -109,7 +109,7 @@ test("a node port that only some nodes serve is not used", async () => {
     ports: [{ port: 80, nodePort: 32766 }],
   });
 
-  assert.deepEqual(await targetsOf("local"), ["10.96.0.6:80"]);
+  assert.deepEqual(await fetchTargets("local"), ["10.96.0.6:80"]);
 });
 
 test("a port keeps its number when flotillad restarts, and follows a Service that is recreated", async () => {
@@ -121,7 +121,7 @@ test("a port keeps its number when flotillad restarts, and follows a Service tha
   await api.delete(Services, "plain", { namespace: "d" });
   service("plain", { clusterIP: "10.96.0.9", ports: [{ port: 80 }] });
   clock.advance(1000);
-  assert.deepEqual(await targetsOf("plain"), ["10.96.0.9:80"]);
+  assert.deepEqual(await fetchTargets("plain"), ["10.96.0.9:80"]);
 });
 
 test("a Service without a backend in the cluster is rejected", async () => {

@@ -56,7 +56,7 @@ export class ServiceForwards {
         }
         throw error;
       });
-    const ports = portsOf(service);
+    const ports = listTcpPorts(service);
     return Promise.all(
       ports.map(
         async ({ port, target }) =>
@@ -119,7 +119,7 @@ export class ServiceForwards {
  * Returns the TCP ports of a Service with their targets.
  * @throws ServiceError if there are none
  */
-function portsOf({ metadata, spec }: Service): { port: number; target: Target }[] {
+function listTcpPorts({ metadata, spec }: Service): { port: number; target: Target }[] {
   const { name = "", namespace = "" } = metadata;
   if (spec?.type === "ExternalName") {
     throw new ServiceError(

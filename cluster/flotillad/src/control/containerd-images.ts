@@ -29,7 +29,7 @@ export class ContainerdImages {
 
   /** Lists images, deduplicated across nodes. */
   async list(): Promise<Image[]> {
-    const images = (await this.each((channel) => imagesOf(channel))).flat();
+    const images = (await this.each((channel) => listImages(channel))).flat();
     return [...new Map(images.flatMap(toMessages).map((image) => [image.name, image])).values()];
   }
 
@@ -88,7 +88,7 @@ export class ContainerdImages {
   async save(name: string, path: string): Promise<boolean> {
     const ctr = findBinary("ctr", this.deps.path) ?? "ctr";
     const tags = await this.each(async (channel) =>
-      (await imagesOf(channel))
+      (await listImages(channel))
         .flatMap(({ repoTags }) => repoTags)
         .find((tag) => canonicalName(tag) === canonicalName(name)),
     );
@@ -113,7 +113,7 @@ export class ContainerdImages {
         { timeoutMs: CALL_TIMEOUT_MS },
       );
       const used = new Set(containers.flatMap(({ image, imageRef }) => [image?.image, imageRef]));
-      const unused = (await imagesOf(channel)).filter(({ id }) => !used.has(id));
+      const unused = (await listImages(channel)).filter(({ id }) => !used.has(id));
 
       for (const { id } of unused) {
         await channel.call(
@@ -153,7 +153,7 @@ export class ContainerdImages {
   }
 }
 
-async function imagesOf(channel: Channel): Promise<CriImage[]> {
+async function listImages(channel: Channel): Promise<CriImage[]> {
   const { images } = await channel.call(
     ImageServiceService.listImages,
     { filter: undefined },

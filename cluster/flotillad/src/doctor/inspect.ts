@@ -48,7 +48,7 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     isRunning
       ? []
       : Promise.all(
-          portsOf(spec, bindAddress).map(async (port) => ({
+          listHostPorts(spec, bindAddress).map(async (port) => ({
             ...port,
             error: await bindError(port),
           })),
@@ -172,7 +172,7 @@ function inspectDisk(dir: string): HostFacts["disk"] {
 
 type Port = Omit<PortFacts, "error">;
 
-function portsOf(
+function listHostPorts(
   { apiPort, nodes, registryPort, nodePorts = [] }: ClusterSpec,
   bindAddress: string,
 ): Port[] {

@@ -29,15 +29,15 @@ export function ports({ ports, isRunning }: HostFacts): Verdict {
   }
   const describe = (each: PortFacts) =>
     each.error
-      ? `${nameOf(each)} is taken, so the next free port is used`
-      : `${nameOf(each)} is free`;
+      ? `${formatPort(each)} is taken, so the next free port is used`
+      : `${formatPort(each)} is free`;
   return ok(ports.map(describe).join("; "));
 }
 
-const nameOf = ({ port, protocol }: PortFacts): string => `${port}/${protocol}`;
+const formatPort = ({ port, protocol }: PortFacts): string => `${port}/${protocol}`;
 
 const describeFailure = (facts: PortFacts): string =>
-  `${nameOf(facts)} ${facts.error === "EADDRINUSE" ? "is in use" : `can't be bound (${facts.error})`} on ${facts.address}`;
+  `${formatPort(facts)} ${facts.error === "EADDRINUSE" ? "is in use" : `can't be bound (${facts.error})`} on ${facts.address}`;
 
 function portRemedy({ port, protocol, error, setting }: PortFacts): string[] {
   const change = `Change ${setting}.`;

@@ -13,12 +13,12 @@ export interface FirewallScope {
 }
 
 const isIPv6 = ({ nodeSubnet }: FirewallScope): boolean => getIpFamily(nodeSubnet) === "IPv6";
-const sourcesOf = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [
+const listSourceSubnets = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [
   nodeSubnet,
   ...(podSubnet ? [podSubnet] : []),
 ];
 
-const tableOf = (link: FirewallScope): string =>
+const getTableName = (link: FirewallScope): string =>
   `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 
 /**
@@ -29,10 +29,10 @@ const tableOf = (link: FirewallScope): string =>
  * - Clamps the TCP MSS to the route's MTU, for VPNs and tunnels.
  */
 const tableText = (link: FirewallScope): string => `
-table ${tableOf(link)} {
+table ${getTableName(link)} {
   chain postrouting {
     type nat hook postrouting priority 100; policy accept;
-${sourcesOf(link)
+${listSourceSubnets(link)
   .map(
     (source) =>
       `    ${isIPv6(link) ? "ip6" : "ip"} saddr ${source} oifname != "${link.name}" masquerade\n`,
@@ -68,7 +68,7 @@ const acceptRules = ({ name }: FirewallScope): Rule[] => [
 
 /** The equivalent of the nftables table, for hosts that only have iptables. */
 const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
-  ...sourcesOf(addresses).map(
+  ...listSourceSubnets(addresses).map(
     (source): Rule => ({
       table: "nat",
       chain: "POSTROUTING",
@@ -121,8 +121,8 @@ export function openFirewall(link: FirewallScope): string {
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}
 if ${has("nft")}; then
   nft -f - <<'END'
-table ${tableOf(link)}
-delete table ${tableOf(link)}${tableText(link)}
+table ${getTableName(link)}
+delete table ${getTableName(link)}${tableText(link)}
 END
 elif ${has("$iptables")}; then
   ${replacementRules(link).map(insert).join("\n  ")}
@@ -141,7 +141,7 @@ export function closeFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}
 if ${has("nft")}; then
-  nft delete table ${tableOf(link)} 2>/dev/null || true
+  nft delete table ${getTableName(link)} 2>/dev/null || true
 elif ${has("$iptables")}; then
   ${clear(link, "nat", "POSTROUTING")}
   ${clear(link, "mangle", "FORWARD")}

@@ -92,7 +92,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
       }
     } catch (error) {
       this.log.warn("could not set up the firewall", { error });
-      messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
+      messages.push(`Pods reach this host but nothing beyond it: ${extractReason(error as Error)}`);
     }
 
     return [
@@ -129,7 +129,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     try {
       await run(["sh", "-eu"], { stdin: script });
     } catch (error) {
-      return `This host can't reach the cluster's IPv6 addresses: ${reasonOf(error as Error)}`;
+      return `This host can't reach the cluster's IPv6 addresses: ${extractReason(error as Error)}`;
     }
 
     const forwards = readFileSync(FORWARDING_IPV6, "utf8").trim() === "1";
@@ -143,7 +143,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     } catch (error) {
       this.log.warn("could not set up the firewall for IPv6", { error });
       if (forwards) {
-        return `Pods reach nothing beyond this host by IPv6: ${reasonOf(error as Error)}`;
+        return `Pods reach nothing beyond this host by IPv6: ${extractReason(error as Error)}`;
       }
     }
     return undefined;
@@ -180,5 +180,5 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
 }
 
 /** Returns the last line of a command's error, which has the reason. */
-const reasonOf = ({ message }: Error): string =>
+const extractReason = ({ message }: Error): string =>
   afterLast(message, "\n").replace(/^.*exited with \S+ /, "");

@@ -53,7 +53,7 @@ async function prepareRealFault(
   id: string,
   fault: Fault,
 ): Promise<InjectedFault> {
-  const preparation = { cluster: agentsOf(cluster, deps), clock: deps.clock, id };
+  const preparation = { cluster: createAgentCluster(cluster, deps), clock: deps.clock, id };
   const { kind } = fault;
   if (!getDistribution(cluster.spec).capabilities.ownKubelet) refuseKubeletFaults(fault);
 
@@ -123,7 +123,7 @@ function refuseKubeletFaults({ kind }: Fault): void {
   }
 }
 
-const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({
+const createAgentCluster = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({
   nodes: () => cluster.all(),
   findTarget: (text) => findTarget(cluster, clock, text),
   api: () => cluster.apiClient(),
@@ -170,7 +170,7 @@ async function etcdFault(
   }
   const isOnlySlow = disk?.syncDelayMs && !disk.full && !disk.syncFailurePermille;
   if (!etcdExtensions && isOnlySlow && !network && !skew) {
-    const preparation = { cluster: agentsOf(cluster, deps), clock, id };
+    const preparation = { cluster: createAgentCluster(cluster, deps), clock, id };
     const kind = { $case: "etcdSyncDelayMs", value: disk.syncDelayMs } as const;
     return exclusively(await onNode(preparation, node, kind), [`the disk of etcd@${node}`]);
   }

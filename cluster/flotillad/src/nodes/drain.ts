@@ -6,7 +6,7 @@ import type { Permit } from "../gate/index.ts";
 
 const RETRY_MS = 1000;
 
-const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
+const formatPodName = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
 const listPods = async (client: ApiClient, node: string): Promise<Pod[]> =>
   (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
@@ -23,7 +23,7 @@ export async function requireDrainable(
   const unmanaged = (await listPods(client, node)).filter((pod) => drainVerdict(pod) === "refuse");
   if (unmanaged.length > 0) {
     throw new Error(
-      `${node} was not ${purpose}: no controller would recreate these pods: ${unmanaged.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
+      `${node} was not ${purpose}: no controller would recreate these pods: ${unmanaged.map(formatPodName).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
     );
   }
 }
@@ -58,7 +58,7 @@ export async function drain(
   const isDrained = await waitFor(clock, polling, async () => {
     const remaining = (await listPods(client, node)).filter((pod) => drainVerdict(pod) !== "leave");
     for (const pod of remaining) why = (await evict(client, pod)) ?? why;
-    names = remaining.map(nameOf);
+    names = remaining.map(formatPodName);
     return remaining.length === 0;
   });
   if (isDrained) return;

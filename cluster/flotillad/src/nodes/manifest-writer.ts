@@ -10,7 +10,7 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
  */
 export type Outcome = "same" | "written" | "edited" | "removed";
 
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
+const hashText = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /**
  * Writes static pod manifests without overwriting the user's changes.
@@ -47,10 +47,10 @@ export class ManifestWriter {
 
       const current = readFileSync(file, "utf8");
       if (current === text) {
-        if (known !== hashOf(text)) this.remember(hashes, name, text);
+        if (known !== hashText(text)) this.remember(hashes, name, text);
         return "same";
       }
-      if (known !== hashOf(current)) return "edited";
+      if (known !== hashText(current)) return "edited";
     }
     replaceFile(file, text);
     this.remember(hashes, name, text);
@@ -62,7 +62,7 @@ export class ManifestWriter {
     const file = join(this.dir, name);
     const found = lstatSync(file, { throwIfNoEntry: false });
     if (!found) return false;
-    return !found.isFile() || this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
+    return !found.isFile() || this.hashes()[name] !== hashText(readFileSync(file, "utf8"));
   }
 
   /** Returns the paths of those of these manifests that are as they were written. */
@@ -79,6 +79,6 @@ export class ManifestWriter {
   }
 
   private remember(hashes: Record<string, string>, name: string, text: string): void {
-    replaceFile(this.record, `${JSON.stringify({ ...hashes, [name]: hashOf(text) }, null, 2)}\n`);
+    replaceFile(this.record, `${JSON.stringify({ ...hashes, [name]: hashText(text) }, null, 2)}\n`);
   }
 }

@@ -23,13 +23,13 @@ import { FORWARD_IPV6, routerScript, routesThrough } from "./node-network.ts";
 /** Every node subnet is a /24. */
 const PREFIX_LENGTH = 24;
 /** Returns a locally administered MAC address that ends with the last byte of an IPv4 address. */
-const macOf = (address: string): string =>
+const deriveMacAddress = (address: string): string =>
   `02:66:6c:74:00:${Number(address.split(".")[3]).toString(16).padStart(2, "0")}`;
 /**
  * The gateway's interface. Without an address of its own, a bridge would change it as nodes come
  * and go.
  */
-const BRIDGE = { device: "nodes", macAddress: macOf("0.0.0.1") };
+const BRIDGE = { device: "nodes", macAddress: deriveMacAddress("0.0.0.1") };
 
 /**
  * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's
@@ -166,7 +166,7 @@ export class NetnsDriver implements Driver {
     const value = {
       bridgeNetwork: this.file("outer", "net"),
       bridgePort: `m-${name}`,
-      macAddress: macOf(address),
+      macAddress: deriveMacAddress(address),
       pidNamespacesDir: join(this.dir, "processes"),
     };
     return { $case: "namespaces", value };
@@ -258,7 +258,7 @@ export class NetnsDriver implements Driver {
       `unshare --net=${net} --uts=${uts} hostname ${node.name}`,
       // ip's batch mode has no escaping, so the namespace is passed as a file descriptor.
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
-      `link add ${veth} type veth peer name eth0 address ${macOf(node.address)} netns /proc/self/fd/3`,
+      `link add ${veth} type veth peer name eth0 address ${deriveMacAddress(node.address)} netns /proc/self/fd/3`,
       `link set ${veth} master nodes up`,
       "END",
       `nsenter --net=${net} sh -eu <<'OUT'`,

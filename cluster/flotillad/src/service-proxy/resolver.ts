@@ -234,14 +234,14 @@ export class Resolver {
 
     const noReadyPods = () =>
       new ProxyError(503, `Service "${metadata.name}" has no pod that is ready.`, [
-        `kubectl get pods -n ${metadata.namespace}${selectorOf(service)}`,
+        `kubectl get pods -n ${metadata.namespace}${formatSelectorFlag(service)}`,
         describe(service),
       ]);
     const onlyHollowPods = () =>
       new ProxyError(
         502,
         `The pods of Service "${metadata.name}" are on hollow nodes, where containers have no processes.`,
-        [`kubectl get pods -o wide -n ${metadata.namespace}${selectorOf(service)}`],
+        [`kubectl get pods -o wide -n ${metadata.namespace}${formatSelectorFlag(service)}`],
       );
 
     return {
@@ -261,7 +261,10 @@ export class Resolver {
         throw new ProxyError(
           502,
           `The pods of Service "${metadata.name}" refuse connections to port ${target}. Is the application listening on that port, and do NetworkPolicies allow it?`,
-          [describe(service), `kubectl logs -n ${metadata.namespace}${selectorOf(service)}`],
+          [
+            describe(service),
+            `kubectl logs -n ${metadata.namespace}${formatSelectorFlag(service)}`,
+          ],
         );
       },
       noResponseError: async () => {
@@ -305,7 +308,7 @@ function noApi(): never {
 const describe = ({ metadata }: { metadata: ObjectMeta }): string =>
   `kubectl describe service ${metadata.name} -n ${metadata.namespace}`;
 
-const selectorOf = ({ spec }: Service): string => {
+const formatSelectorFlag = ({ spec }: Service): string => {
   const labels = Object.entries(spec?.selector ?? {}).map(([key, value]) => `${key}=${value}`);
   return labels.length > 0 ? ` -l ${labels.join(",")}` : "";
 };

@@ -12,7 +12,7 @@ export class NoResponseError extends Error {
 
 type Headers = [name: string, value: string][];
 
-const headersOf = ({ rawHeaders }: IncomingMessage): Headers =>
+const listHeaderPairs = ({ rawHeaders }: IncomingMessage): Headers =>
   rawHeaders
     .filter((_, index) => index % 2 === 0)
     .map((name, pair) => [name, rawHeaders[2 * pair + 1]!]);
@@ -67,7 +67,7 @@ export async function proxyRequest(
 
   const { "content-length": length, "transfer-encoding": encoding } = incoming.headers;
   // The client has already received 100 Continue.
-  const headers = withoutHopByHop(headersOf(incoming)).filter(
+  const headers = withoutHopByHop(listHeaderPairs(incoming)).filter(
     ([name]) => name.toLowerCase() !== "expect",
   );
   if (encoding !== undefined && length === undefined) {
@@ -86,10 +86,11 @@ export async function proxyRequest(
     incoming.pipe(upstream);
   });
 
-  const changed = withoutHopByHop(headersOf(response)).map(([name, value]): [string, string] =>
-    name.toLowerCase() === "location"
-      ? [name, rewriteLocation(value, incoming.headers.host, target.host)]
-      : [name, value],
+  const changed = withoutHopByHop(listHeaderPairs(response)).map(
+    ([name, value]): [string, string] =>
+      name.toLowerCase() === "location"
+        ? [name, rewriteLocation(value, incoming.headers.host, target.host)]
+        : [name, value],
   );
   outgoing.sendDate = false;
   outgoing.writeHead(response.statusCode!, response.statusMessage, changed.flat());
@@ -107,7 +108,7 @@ export async function proxyUpgrade(
   head: Buffer,
   target: ProxyTarget,
 ): Promise<void> {
-  const upstream = sendRequest(incoming, headersOf(incoming), target);
+  const upstream = sendRequest(incoming, listHeaderPairs(incoming), target);
   const abort = () => upstream.destroy();
   client.once("close", abort);
   await passUpgrade(upstream, client, head).catch((error) => {

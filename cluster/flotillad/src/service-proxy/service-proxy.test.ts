@@ -58,7 +58,7 @@ const database = net.createServer((socket) =>
   ),
 );
 
-const portOf = async (server: net.Server): Promise<number> => {
+const listenOnFreePort = async (server: net.Server): Promise<number> => {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return (server.address() as AddressInfo).port;
 };
@@ -91,7 +91,7 @@ const proxy = new ServiceProxy({
 });
 let port: number;
 before(async () => {
-  const [web, safe, db] = await Promise.all([app, secure, database].map(portOf));
+  const [web, safe, db] = await Promise.all([app, secure, database].map(listenOnFreePort));
   for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"]) {
     inside[address] = web!;
   }

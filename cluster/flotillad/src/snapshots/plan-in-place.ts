@@ -95,8 +95,8 @@ export function planInPlace(input: PlanInput): InPlacePlan {
 
   const before = [...live.values()].filter(isRestored);
   const after = [...saved.values()].filter(isRestored);
-  const pods = listOf<Pod>([...before, ...after], "pods");
-  const volumes = listOf<PersistentVolume>([...before, ...after], "persistentvolumes");
+  const pods = filterByResource<Pod>([...before, ...after], "pods");
+  const volumes = filterByResource<PersistentVolume>([...before, ...after], "persistentvolumes");
   for (const pod of pods) requireReplaceable(pod, namespace);
   const volumeDirectories = volumes.flatMap((volume) => locateVolume(volume, namespace));
 
@@ -109,7 +109,7 @@ export function planInPlace(input: PlanInput): InPlacePlan {
       ]),
     ],
     nodes: [...new Set(pods.map(({ spec }) => spec?.nodeName ?? "").filter(Boolean))],
-    readyPods: listOf<Pod>(after, "pods")
+    readyPods: filterByResource<Pod>(after, "pods")
       .filter(isReady)
       .map(({ metadata }) => metadata.uid)
       .filter((uid) => typeof uid === "string"),
@@ -358,7 +358,7 @@ const getId = ({ line }: Pick<Entry, "line">): string => line.key.toString("lati
 const describePath = (path: string): string =>
   path.replace(/^minions/, "nodes").replace(/^services\/specs/, "services");
 
-const listOf = <T>(entries: readonly Entry[], resource: string): T[] =>
+const filterByResource = <T>(entries: readonly Entry[], resource: string): T[] =>
   entries
     .filter(({ path, object }) => object && path.startsWith(`${resource}/`))
     .map(({ object }) => object as T);

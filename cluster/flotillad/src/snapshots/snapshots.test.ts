@@ -30,7 +30,7 @@ function scratch(t: TestContext): string {
   return dir;
 }
 
-const specOf = (file: string, more = {}): ClusterSpec =>
+const parseSpec = (file: string, more = {}): ClusterSpec =>
   buildSpec({ name: "a", runtime: "process", ...parseClusterFile(file, "/").document, ...more });
 const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
@@ -187,7 +187,7 @@ test("etcd's data directory follows the volume in an edited manifest", (t) => {
 });
 
 test("an export leaves out all that Flotilla writes to a node, unless it was edited", (t) => {
-  const spec = specOf(`${HEADER}nodes: [{role: control-plane}]`);
+  const spec = parseSpec(`${HEADER}nodes: [{role: control-plane}]`);
   const layout = clusterLayout(scratch(t)).node("cp1");
   const env = { nowMs: 0, random: systemRandom };
   const options = {
@@ -220,14 +220,14 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
 });
 
 test("the exported cluster file describes the same cluster", () => {
-  const spec = specOf(`${HEADER}
+  const spec = parseSpec(`${HEADER}
 failover: fast
 networking: {ipFamily: dual, podSubnet: 10.50.0.0/16}
 flags: {apiServer: {v: 2}}
 nodes:
 - {role: control-plane, taints: [], extraMounts: [{hostPath: /, containerPath: /host, readOnly: true}]}
 - {role: worker, name: big, labels: {a: b}, taints: [{key: k, value: v, effect: NoSchedule}], resources: {cpu: 2}}`);
-  assert.deepEqual(specOf(formatClusterFile(spec)), spec);
+  assert.deepEqual(parseSpec(formatClusterFile(spec)), spec);
 });
 
 test("options that contradict the snapshot are refused", () => {
@@ -250,8 +250,12 @@ test("options that contradict the snapshot are refused", () => {
 });
 
 test("a restore keeps the host's ports, and under Compose the containers that were added", () => {
-  const saved = specOf(HEADER, { controlPlanes: 1, workers: 1, networking: { apiServerPort: 1 } });
-  const current = specOf(HEADER, {
+  const saved = parseSpec(HEADER, {
+    controlPlanes: 1,
+    workers: 1,
+    networking: { apiServerPort: 1 },
+  });
+  const current = parseSpec(HEADER, {
     controlPlanes: 1,
     workers: 2,
     networking: { apiServerPort: 2 },

@@ -36,7 +36,7 @@ function requireAlive(processes: readonly ProcessId[]): void {
   if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
 }
 
-function sandboxOf({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessId> {
+function findSandbox({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessId> {
   if (!pod) throw new UsageError("the fault names no pod");
   return sandboxProcess(runtime, pod);
 }
@@ -49,7 +49,7 @@ export async function planImpairment(
   const pods = await Promise.all(
     [...byPod.values()].map(async (flows) => ({
       flows,
-      holder: await sandboxOf(node, flows[0]?.pod),
+      holder: await findSandbox(node, flows[0]?.pod),
     })),
   );
   const holders = pods.map(({ holder }) => holder);
@@ -77,7 +77,7 @@ async function egressTo({ sandbox, agentPort }: Node, flow: PeerFlow): Promise<N
 }
 
 export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<AgentPlan> {
-  const holder = await sandboxOf(node, fault?.pod);
+  const holder = await findSandbox(node, fault?.pod);
   const port = fault?.port ?? 0;
   const task = async (): Promise<Task> => {
     if (!listensOn(holder.pid, port)) {
@@ -92,7 +92,7 @@ export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<Ag
 }
 
 export async function planDns(node: Node, fault: DnsFault): Promise<AgentPlan> {
-  const holder = await sandboxOf(node, fault.pod);
+  const holder = await findSandbox(node, fault.pod);
   const task = async (): Promise<Task> => {
     const { inside, outside } = await findVethPair(holder);
     const queries = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
@@ -107,7 +107,7 @@ export async function planStress(
   fault: StressFault,
   components: readonly string[],
 ): Promise<AgentPlan> {
-  const found = await containersOf(node, fault, components);
+  const found = await findContainers(node, fault, components);
   const task = async (): Promise<Task> => ({
     $case: "stress",
     value: { containers: found.map(({ name, main }) => readLimits(name, main.pid)), fault },
@@ -120,7 +120,7 @@ export async function planClock(
   fault: ClockFault,
   components: readonly string[],
 ): Promise<AgentPlan> {
-  const mains = (await containersOf(node, fault, components)).map(({ main }) => main);
+  const mains = (await findContainers(node, fault, components)).map(({ main }) => main);
   const value = {
     processes: mains.map(({ pid, startTicks }) => ({ pid, startTicks })),
     offsetMs: fault.offsetMs,
@@ -164,7 +164,7 @@ export async function planEtcdSyncDelay(node: Node, delayMs: number): Promise<Ag
 }
 
 /** Finds the running containers of a regular pod, or of components. */
-async function containersOf(
+async function findContainers(
   node: Node,
   fault: StressFault | ClockFault,
   components: readonly string[],

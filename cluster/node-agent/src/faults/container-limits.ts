@@ -14,8 +14,8 @@ const CONTROLLERS = ["cpu", "cpuacct", "memory"];
  *   the whole node
  */
 export function readLimits(name: string, pid: number): StressedContainer {
-  const selfCgroups = cgroupsOf("self");
-  const cgroups = [...cgroupsOf(pid)]
+  const selfCgroups = readCgroups("self");
+  const cgroups = [...readCgroups(pid)]
     .filter(([hierarchy, path]) => path !== "/" && selfCgroups.get(hierarchy) !== path)
     .map(([hierarchy, path]) => join(ROOT, hierarchy, path));
   if (cgroups.length === 0) {
@@ -43,7 +43,7 @@ export function readLimits(name: string, pid: number): StressedContainer {
  * Returns a process's cgroups by hierarchy: one per controller (cgroup v1), or a single one named
  * "" (cgroup v2).
  */
-function cgroupsOf(pid: number | "self"): Map<string, string> {
+function readCgroups(pid: number | "self"): Map<string, string> {
   const lines = (readOptional(`/proc/${pid}/cgroup`) ?? "")
     .split("\n")
     .map((line) => line.split(":"));

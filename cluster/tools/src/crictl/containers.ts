@@ -94,7 +94,7 @@ async function ps(session: Session, options: PsOptions): Promise<void> {
   });
 }
 
-async function statusOf(
+async function fetchStatus(
   { call }: Session,
   containerId: string,
   { verbose = false } = {},
@@ -105,7 +105,7 @@ async function statusOf(
 }
 
 async function inspect(session: Session, id: string, format: Format): Promise<void> {
-  const { status, info } = await statusOf(session, id, { verbose: true });
+  const { status, info } = await fetchStatus(session, id, { verbose: true });
   const readable = {
     ...status,
     state: enumName(ContainerState, status.state),
@@ -138,7 +138,7 @@ async function logs(
       : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
   if (Number.isNaN(sinceMs)) throw new Error(`invalid value "${since}" for flag --since`);
 
-  const { status } = await statusOf(session, id);
+  const { status } = await fetchStatus(session, id);
   const attempt = status.metadata?.attempt ?? 0;
   if (previous && attempt === 0) {
     throw new Error(`previous terminated container ${status.metadata?.name} not found`);
@@ -153,7 +153,7 @@ async function logs(
     {
       clock,
       running: async () =>
-        !previous && (await statusOf(session, id)).status.state === STATES.running,
+        !previous && (await fetchStatus(session, id)).status.state === STATES.running,
       write: async (data) => session.print(data),
     },
   );
@@ -191,7 +191,7 @@ async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
 }
 
 async function remove(session: Session, containerId: string, force = false): Promise<void> {
-  if ((await statusOf(session, containerId)).status.state === STATES.running) {
+  if ((await fetchStatus(session, containerId)).status.state === STATES.running) {
     if (!force) throw new Error(`container "${containerId}" is running, please stop it first`);
     await session.call(Runtime.stopContainer, { containerId, timeout: 0 });
   }

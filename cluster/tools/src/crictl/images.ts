@@ -12,7 +12,7 @@ import {
 } from "./output.ts";
 
 /** Returns the repository and the tag of each of an image's names. */
-function namesOf({ repoTags, repoDigests }: Image): string[][] {
+function splitImageNames({ repoTags, repoDigests }: Image): string[][] {
   if (repoTags.length === 0) return [[repoDigests[0]?.split("@")[0] ?? "<none>", "<none>"]];
   return repoTags.map((name) => /^(.*):([^:/]+)$/.exec(name)?.slice(1) ?? [name, "<none>"]);
 }
@@ -31,15 +31,15 @@ export function addImageCommands(program: Command, session: Session): void {
     const part = repository === "ls" ? "" : (repository ?? "");
     const response = await call(Images.listImages, { filter: undefined });
     const images = response.images
-      .filter((image) => namesOf(image).some((name) => name.join(":").includes(part)))
-      .toSorted((a, b) => String(namesOf(a)).localeCompare(String(namesOf(b))));
+      .filter((image) => splitImageNames(image).some((name) => name.join(":").includes(part)))
+      .toSorted((a, b) => String(splitImageNames(a)).localeCompare(String(splitImageNames(b))));
     printList(session, options, {
       ids: images.map(({ id }) => id),
       response: { images },
       rows: (id) => [
         ["IMAGE", "TAG", "IMAGE ID", "SIZE"],
         ...images.flatMap((each) =>
-          namesOf(each).map((name) => [...name, id(each.id), size(each.size, 3)]),
+          splitImageNames(each).map((name) => [...name, id(each.id), size(each.size, 3)]),
         ),
       ],
     });

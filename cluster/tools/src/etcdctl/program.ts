@@ -51,12 +51,12 @@ export function createProgram(deps: CtlDeps): Command {
         clock: deps.clock,
         dial: deps.dial,
         endpoints: options["endpoints"].split(","),
-        tls: tlsOf(options),
-        timeoutMs: timeoutOf("--command-timeout", options["commandTimeout"]),
+        tls: loadTlsOptions(options),
+        timeoutMs: parseTimeout("--command-timeout", options["commandTimeout"]),
         dialTimeoutMs:
           options["dialTimeout"] === undefined
             ? undefined
-            : timeoutOf("--dial-timeout", options["dialTimeout"]),
+            : parseTimeout("--dial-timeout", options["dialTimeout"]),
       });
       try {
         await handler(
@@ -85,7 +85,7 @@ export function createProgram(deps: CtlDeps): Command {
   return program;
 }
 
-function tlsOf({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
+function loadTlsOptions({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
   const read = (path: string | undefined) => (path ? readFileSync(path) : undefined);
   const [ca, certificate, secret] = [cacert, cert, key].map(read);
   return ca || certificate
@@ -97,7 +97,7 @@ function tlsOf({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
     : undefined;
 }
 
-function timeoutOf(flag: string, text: string): number {
+function parseTimeout(flag: string, text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined) {
     throw new CtlError(`invalid argument "${text}" for "${flag}" flag`, BAD_ARGS);

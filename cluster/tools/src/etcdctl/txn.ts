@@ -78,7 +78,7 @@ function unquoted(text: string): string {
 }
 
 /** Splits a line into words, honoring quotes. */
-const wordsOf = (line: string): string[] =>
+const splitWords = (line: string): string[] =>
   [...line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+/g)].map(([word]) =>
     word.startsWith("'") ? word.slice(1, -1) : unquoted(word),
   );
@@ -88,7 +88,7 @@ const wordsOf = (line: string): string[] =>
  * @throws CtlError
  */
 export function operation(line: string): RequestOp {
-  const [name = "", ...words] = wordsOf(line);
+  const [name = "", ...words] = splitWords(line);
   if (!(name in keyCommands)) throw new CtlError(`invalid txn request: ${line}`, BAD_INPUT);
 
   const command = new Command(name)
@@ -149,13 +149,13 @@ export function addTxnCommand(program: Command, add: Add): void {
       if (format === "json") return print(`${json(response)}\n`);
       print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
       for (const each of response.responses) {
-        print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
+        print(Buffer.concat([Buffer.from("\n"), formatResponse(each)]));
       }
     },
   );
 }
 
-function textOf({ response }: ResponseOp): Buffer {
+function formatResponse({ response }: ResponseOp): Buffer {
   const { get, put, del } = keyCommands;
   if (response?.$case === "responseRange") return get.text(response.value);
   if (response?.$case === "responsePut") return put.text(response.value);

@@ -38,7 +38,7 @@ export function addWatchCommand(program: Command, add: Add): void {
                 `{"Header":${json(header)},"Events":${json(events)},"CompactRevision":${compactRevision},"Canceled":false,"Created":false}\n`,
               );
             } else {
-              for (const event of events) print(textOf(event));
+              for (const event of events) print(formatEvent(event));
             }
           },
           reject,
@@ -60,7 +60,7 @@ export function addWatchCommand(program: Command, add: Add): void {
     .option("--prev-kv", "get the previous key-value pair before the event happens");
 }
 
-function textOf({ type, kv, prevKv }: Event): Buffer {
+function formatEvent({ type, kv, prevKv }: Event): Buffer {
   const name = type === Event_EventType.DELETE ? "DELETE" : "PUT";
   return Buffer.concat([
     Buffer.from(`${name}\n`),

@@ -18,7 +18,7 @@ import {
 /** systemctl's exit codes, most of which are from the Linux Standard Base. */
 const EXIT = { ok: 0, failed: 1, notActive: 3, unknownStatus: 4, notInstalled: 5 } as const;
 
-function stateOf({ state }: NodeService): { active: string; sub: string } {
+function toUnitState({ state }: NodeService): { active: string; sub: string } {
   if (state === State.RUNNING) return { active: "active", sub: "running" };
   return state === State.RESTARTING
     ? { active: "activating", sub: "auto-restart" }
@@ -44,7 +44,7 @@ function since(timeMs: number, nowMs: number): string {
 }
 
 function statusText(deps: NodeToolDeps, service: NodeService, lines: number): string {
-  const { active, sub } = stateOf(service);
+  const { active, sub } = toUnitState(service);
   const entries = new Journal(deps, [service]).read();
   const log = entries
     .slice(Math.max(0, entries.length - lines))
@@ -66,8 +66,8 @@ function unitTable(services: readonly NodeService[]): string {
   const rows = services.map((each) => [
     unitName(each.name),
     "loaded",
-    stateOf(each).active,
-    stateOf(each).sub,
+    toUnitState(each).active,
+    toUnitState(each).sub,
     getDescription(each),
   ]);
   const width = (column: number) =>
@@ -140,7 +140,7 @@ function unitCommands(
     restart: job("restart", Action.RESTART, "Start or restart one or more units"),
     "is-active": {
       summary: "Check whether units are active",
-      found: (service) => printState(stateOf(service).active),
+      found: (service) => printState(toUnitState(service).active),
       missing: () => printState("inactive"),
     },
     enable: install(

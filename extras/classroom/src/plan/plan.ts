@@ -73,12 +73,12 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
     const isCurrent =
       set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
     if (!isCurrent) {
-      write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
+      write.push({ ...objects, replicas, ...planEvent(classroom, student, set, replicas) });
     }
     clusters.push({
       student,
       cluster: objects.name,
-      phase: phaseOf(set, replicas),
+      phase: computePhase(set, replicas),
       ...(set?.metadata.annotations?.[LAST_USED] && {
         lastUsed: set.metadata.annotations[LAST_USED],
       }),
@@ -109,12 +109,12 @@ function lastUse(set: StatefulSet | undefined): number | undefined {
   return Number.isNaN(atMs) ? undefined : atMs;
 }
 
-function phaseOf(set: StatefulSet | undefined, replicas: number): StudentCluster["phase"] {
+function computePhase(set: StatefulSet | undefined, replicas: number): StudentCluster["phase"] {
   if (replicas === 0) return "Paused";
   return set?.status?.readyReplicas === 1 ? "Running" : "Starting";
 }
 
-function eventOf(
+function planEvent(
   classroom: Classroom,
   student: string,
   set: StatefulSet | undefined,

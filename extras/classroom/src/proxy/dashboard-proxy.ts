@@ -68,7 +68,7 @@ export class DashboardProxy {
     request: IncomingMessage,
     client: ServerResponse | Duplex,
   ): { code: number; message: string } | undefined {
-    const cluster = clusterOf(request);
+    const cluster = getClusterName(request);
     const token = this.locator.tokenOf(cluster);
     if (token === undefined) {
       return { code: 404, message: "There is no student's cluster at this address\n" };
@@ -95,7 +95,7 @@ export class DashboardProxy {
   private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const rejection = this.admit(request, response);
     if (rejection) return void response.writeHead(rejection.code, TEXT).end(rejection.message);
-    const cluster = clusterOf(request);
+    const cluster = getClusterName(request);
     if (isUserActivity(request)) this.usage.record(cluster);
     const server = this.locator.serverOf(cluster);
     if (!server) return unavailable(request, response);
@@ -124,7 +124,7 @@ export class DashboardProxy {
     const rejection = this.admit(request, socket);
     if (rejection) return rejectUpgrade(socket, rejection.code);
 
-    const cluster = clusterOf(request);
+    const cluster = getClusterName(request);
     const server = this.locator.serverOf(cluster);
     if (!server) return rejectUpgrade(socket, 503);
 
@@ -153,7 +153,8 @@ export class DashboardProxy {
   }
 }
 
-const clusterOf = ({ headers }: IncomingMessage): string => beforeFirst(headers.host ?? "", ".");
+const getClusterName = ({ headers }: IncomingMessage): string =>
+  beforeFirst(headers.host ?? "", ".");
 
 function rejectUpgrade(socket: Duplex, code: number): void {
   socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\n\r\n`, () =>

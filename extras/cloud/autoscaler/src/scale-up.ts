@@ -50,7 +50,7 @@ export function planScaleUp(view: View): ScaleUpPlan {
   if (waiting.length === 0) return { scaleUp: undefined, unhelped: [] };
 
   const options = groups
-    .map((group) => optionOf(group, waiting, simulation.fork()))
+    .map((group) => estimateScaleUp(group, waiting, simulation.fork()))
     .filter((option) => option !== undefined);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;
@@ -68,7 +68,7 @@ export function planScaleUp(view: View): ScaleUpPlan {
  * Estimates how many nodes a group needs to fit as many of these pods as possible. Undefined if
  * none fits.
  */
-function optionOf(
+function estimateScaleUp(
   group: Group,
   waiting: readonly Pod[],
   simulation: Simulation,

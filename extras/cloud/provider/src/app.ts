@@ -74,7 +74,7 @@ export async function createCloud(
     }
   };
   const api = await serveApi(
-    resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }),
+    createResourceHandlers({ zones, instances, groups, balancers, routes, volumes, faults }),
     () => faults.throttle(),
     {
       address,
@@ -117,7 +117,7 @@ interface Backends {
 }
 
 /** Returns the handlers for each API path. */
-function resourcesOf({
+function createResourceHandlers({
   zones,
   instances,
   groups,

@@ -76,7 +76,9 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
       await groups.removeMembers(id, ids);
       return {};
     },
-    nodeGroupNodes: async ({ id }: { id: string }) => ({ instances: await membersOf(groups, id) }),
+    nodeGroupNodes: async ({ id }: { id: string }) => ({
+      instances: await listMembers(groups, id),
+    }),
     nodeGroupTemplateNodeInfo: async ({ id }: { id: string }) => {
       const zone = emptiestZone(zones, await groups.members(id));
       const node = templateNode(groups.find(id), zones.find((each) => each.id === zone)!);
@@ -88,7 +90,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
 }
 
 /** Returns the instances of a group, including those being created. */
-async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
+async function listMembers(groups: NodeGroups, id: string): Promise<Member[]> {
   const { target } = groups.find(id);
   const members = await groups.members(id);
   const running = members.map((member) => ({

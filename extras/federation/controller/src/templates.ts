@@ -41,7 +41,7 @@ export class Templates {
   async watch(ref: Ref): Promise<Informer<KubeObject> | undefined> {
     const type = await this.kinds.find(ref);
     if (!type) return undefined;
-    const name = nameOf(type);
+    const name = formatTypeName(type);
     let informer = this.watched.get(name);
     if (!informer) {
       informer = this.informers.informer(type);
@@ -107,4 +107,5 @@ export function parseKey(key: string): {
   return { ref: { apiVersion, kind }, meta: splitKey(object) };
 }
 
-const nameOf = (type: ResourceType<KubeObject>): string => `${getApiVersion(type)} ${type.kind}`;
+const formatTypeName = (type: ResourceType<KubeObject>): string =>
+  `${getApiVersion(type)} ${type.kind}`;

@@ -17,7 +17,7 @@ const CHARACTER_WIDTH = 7;
  * Places the members on an ellipse, clockwise from the top. A triangle doesn't reach the bottom, so
  * its ellipse is taller.
  */
-function positionOf(index: number, count: number): Point {
+function computePosition(index: number, count: number): Point {
   if (count === 1) return { x: SIZE.width / 2, y: SIZE.height / 2 };
   const angle = (2 * Math.PI * index) / count;
   const radius = count === 3 ? 100 : 75;
@@ -38,7 +38,9 @@ export function Stage({
 }) {
   const { election, states, nodes } = useTexts();
   const { members, messages } = step;
-  const positions = new Map(members.map(({ name }, i) => [name, positionOf(i, members.length)]));
+  const positions = new Map(
+    members.map(({ name }, i) => [name, computePosition(i, members.length)]),
+  );
 
   const roleOf = ({ role }: ReplayedMember) => election.roles[role] ?? states[role] ?? role;
   const statusOf = (member: ReplayedMember) =>
@@ -57,7 +59,7 @@ export function Stage({
           <Member
             key={member.name}
             member={member}
-            at={positionOf(i, members.length)}
+            at={computePosition(i, members.length)}
             status={statusOf(member)}
             voters={voters}
             isActing={

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseOutcome } from "./outcome.ts";
 
-test("outcomeOf parses the verdict and the report from an experiment's output", () => {
+test("parseOutcome parses the verdict and the report from an experiment's output", () => {
   const started =
     "etcd-leader: The etcd leader is killed.\nRun 1 of 3, seed 5\n     4.367 s  killed etcd-cp3 (pid 23801), the leader\n";
   assert.deepEqual(parseOutcome(started), { name: "etcd-leader" });

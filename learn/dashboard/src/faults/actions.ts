@@ -18,11 +18,11 @@ export function actionsFor(selected: Selected, table: Table): Action[] {
   const [type, first = "", second = ""] = selected.split("/");
   switch (type) {
     case "node":
-      return nodeActions(first, stateOf(table, `node/${first}`));
+      return nodeActions(first, getState(table, `node/${first}`));
     case "process":
-      return processActions(`${second}@${first}`, stateOf(table, `process/${first}/${second}`));
+      return processActions(`${second}@${first}`, getState(table, `process/${first}/${second}`));
     case "member":
-      return memberActions(first, stateOf(table, `process/${first}/etcd`));
+      return memberActions(first, getState(table, `process/${first}/etcd`));
     case "leader": {
       const target = `${first.replace(/^kube-/, "")}-leader`;
       return listActs(target, ["kill", "pause"]);
@@ -36,7 +36,7 @@ export function actionsFor(selected: Selected, table: Table): Action[] {
   }
 }
 
-function stateOf(table: Table, key: Key): string {
+function getState(table: Table, key: Key): string {
   const entry = table.get(key);
   return entry && "state" in entry ? entry.state : "";
 }

@@ -41,7 +41,7 @@ spec:
 `;
 
 const isRunning = ({ entry }: NodeView) => entry.state === "running";
-const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
+const listControlPlaneNames = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
 /**
  * Assigns the running control plane nodes their roles in the tour.
@@ -114,7 +114,7 @@ export async function runStep(
   roles: Roles,
   requests: Requests,
 ): Promise<void> {
-  const names = namesOf(fleet);
+  const names = listControlPlaneNames(fleet);
   const { off, cut } = step.scene(roles, names);
   if (step.name === "write") await requests.apply(WEB);
   if (fleet.controlPlanes.some(({ faults }) => faults.length > 0)) await requests.heal();

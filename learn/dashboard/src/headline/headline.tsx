@@ -52,7 +52,7 @@ export function Headline() {
   return (
     <section
       class="headline"
-      data-health={isAboutEtcd ? healthOf(fleet, members.length, isStarting) : application}
+      data-health={isAboutEtcd ? assessHealth(fleet, members.length, isStarting) : application}
     >
       <div>
         {isAboutEtcd ? (
@@ -135,7 +135,7 @@ function DrillButton() {
   );
 }
 
-function healthOf(
+function assessHealth(
   fleet: Fleet,
   members: number,
   isStarting: boolean,

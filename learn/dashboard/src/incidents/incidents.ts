@@ -38,15 +38,15 @@ const BEFORE_MS = 1000;
 /** A process exit this soon after an action is attributed to it. */
 const SAME_CAUSE_MS = 3000;
 
-const nodeOf = (key: Key) => key.split("/")[1]!;
+const getNodeName = (key: Key) => key.split("/")[1]!;
 /**
  * Whether an action on `target` affects the process: directly, through its node, or through its
  * etcd member.
  */
 const covers = (target: Key, process: Key) =>
   target === process ||
-  (target.startsWith("node/") && nodeOf(target) === nodeOf(process)) ||
-  (target.startsWith("member/") && process === `process/${nodeOf(target)}/etcd`);
+  (target.startsWith("node/") && getNodeName(target) === getNodeName(process)) ||
+  (target.startsWith("member/") && process === `process/${getNodeName(target)}/etcd`);
 const hitsEtcd = ({ targets }: Incident) => targets.some((target) => target.endsWith("/etcd"));
 
 /** Returns the incidents in these events, oldest first. */
@@ -120,7 +120,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         break;
       case "role-changed": {
         if (event.role !== "leader") break;
-        const node = nodeOf(event.member);
+        const node = getNodeName(event.member);
 
         // Other incidents may have followed the one that hit the leader. For example, controllers
         // exit if the election takes long.
@@ -202,7 +202,7 @@ function mergeNodeStop(incidents: Incident[], { at, node }: NodeChanged): boolea
   if (recent.some(({ cause, targets }) => cause !== "exit" && targets.includes(node))) return true;
   const [first, ...others] = recent.filter(
     ({ cause, targets }) =>
-      cause === "exit" && targets.some((target) => nodeOf(target) === nodeOf(node)),
+      cause === "exit" && targets.some((target) => getNodeName(target) === getNodeName(node)),
   );
   if (!first) return false;
   for (const other of others) {

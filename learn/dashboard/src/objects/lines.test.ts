@@ -8,7 +8,7 @@ test("a new line keeps the indentation, and increases it after a key without a v
   assert.equal(indentationAfter("spec:\n  containers:"), "    ");
 });
 
-test("positionOf locates an error by line and column", () => {
+test("getPosition locates an error by line and column", () => {
   const text = "kind: Pod\n  name: a\n";
   assert.equal(
     text.slice(getPosition("Nested mappings are not allowed at line 2, column 3", text)),

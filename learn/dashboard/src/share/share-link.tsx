@@ -53,7 +53,11 @@ export function ShareLink() {
           <textarea class="yaml" readOnly aria-label={playground.link} value={result.link} />
           <p>
             {playground.inPage}{" "}
-            <button type="button" class="shell" onClick={() => deps.copy(elementOf(result.link))}>
+            <button
+              type="button"
+              class="shell"
+              onClick={() => deps.copy(buildEmbedHtml(result.link))}
+            >
               {page.copy}
             </button>
           </p>
@@ -61,7 +65,7 @@ export function ShareLink() {
             class="yaml"
             readOnly
             aria-label={playground.inPage}
-            value={elementOf(result.link)}
+            value={buildEmbedHtml(result.link)}
           />
         </>
       )}
@@ -70,7 +74,7 @@ export function ShareLink() {
 }
 
 /** Returns the HTML that embeds a link's cluster in another page. */
-function elementOf(link: string): string {
+function buildEmbedHtml(link: string): string {
   const [baseUrl = "", scenario = ""] = link.split("#scenario=");
   const script = new URL("flotilla-cluster.js", baseUrl).href;
   return `<script type="module" src="${script}"></script>\n<flotilla-cluster scenario="${scenario}"></flotilla-cluster>`;

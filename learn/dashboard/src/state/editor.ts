@@ -39,7 +39,7 @@ export interface Editor {
 
 const EMPTY: Draft = { before: "", text: "", hidden: false };
 const SECRETS = "v1/secrets";
-const idOf = (edited: Edited): string =>
+const getEditedId = (edited: Edited): string =>
   edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`;
 
 /**
@@ -57,7 +57,7 @@ export function createEditor(
 
   /** Stores a draft, and shows it if its object is still being edited. */
   const keep = (of: Edited, next: Draft) => {
-    drafts.set(idOf(of), next);
+    drafts.set(getEditedId(of), next);
     if (edited.peek() === of) draft.value = next;
   };
   const load = async (of: Edited, options: { revealSecret: boolean }): Promise<void> => {
@@ -66,7 +66,7 @@ export function createEditor(
       const text = await requests.yaml(of, options);
       keep(of, { before: text, text, hidden: of.type === SECRETS && !options.revealSecret });
     } catch (error) {
-      keep(of, { ...EMPTY, problem: problemOf(error) });
+      keep(of, { ...EMPTY, problem: toProblem(error) });
     }
   };
   return {
@@ -77,7 +77,7 @@ export function createEditor(
     busy,
     open(next) {
       edited.value = next;
-      const known = next && drafts.get(idOf(next));
+      const known = next && drafts.get(getEditedId(next));
       const isChanged = known !== undefined && known.text !== known.before;
       draft.value = isChanged ? known : undefined;
       if (next && !isChanged) void load(next, { revealSecret: false });
@@ -106,7 +106,7 @@ export function createEditor(
           await load(of, { revealSecret: of.type === SECRETS });
         }
       } catch (error) {
-        keep(of, { ...sent, problem: problemOf(error) });
+        keep(of, { ...sent, problem: toProblem(error) });
       } finally {
         busy.value = false;
       }
@@ -119,5 +119,5 @@ export function createEditor(
   };
 }
 
-const problemOf = (error: unknown): Problem =>
+const toProblem = (error: unknown): Problem =>
   error instanceof RejectedError ? error.problem : { message: (error as Error).message };

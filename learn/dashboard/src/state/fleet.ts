@@ -126,7 +126,7 @@ export function buildFleet(table: Table): Fleet {
   const members = all
     .map(({ name, member }) => member && { ...member, name })
     .filter((member) => member !== undefined);
-  const leader = leaderOf(members);
+  const leader = findLeader(members);
   return {
     isStarting,
     controlPlanes: all.filter(({ entry }) => entry.role === "control-plane"),
@@ -163,7 +163,7 @@ export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean =>
  * Returns the node of the etcd leader. A partitioned member may be a stale leader, so the highest
  * term wins.
  */
-function leaderOf(members: readonly (MemberEntry & { name: string })[]): string | undefined {
+function findLeader(members: readonly (MemberEntry & { name: string })[]): string | undefined {
   return members.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.name;
 }
 

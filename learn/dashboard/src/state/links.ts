@@ -18,11 +18,11 @@ export function linkFaults(table: Table): LinkFault[] {
     .filter(([, { pool }]) => pool === undefined)
     .map(([key]) => key.slice("node/".length));
   return [...listEntries(table, "fault")].flatMap(([key, fault]) =>
-    faultsOf(key, fault, nodeNames),
+    listLinkFaults(key, fault, nodeNames),
   );
 }
 
-function faultsOf(
+function listLinkFaults(
   fault: Key<"fault">,
   { action, label = action, flows = [] }: FaultEntry,
   nodeNames: readonly string[],

@@ -18,7 +18,11 @@ const targetName = ({ node, pod }: TerminalTarget, texts: Texts) =>
   node ?? pod ?? texts.terminal.host;
 
 /** Numbers terminals that have the same target. */
-function titleOf(terminal: TerminalTarget, all: readonly TerminalTarget[], texts: Texts): string {
+function formatTitle(
+  terminal: TerminalTarget,
+  all: readonly TerminalTarget[],
+  texts: Texts,
+): string {
   const target = targetName(terminal, texts);
   const number = all.filter((other) => targetName(other, texts) === target).indexOf(terminal);
   return number === 0 ? target : `${target} ${number + 1}`;
@@ -55,12 +59,12 @@ export function Terminals() {
               aria-pressed={target.id === visible}
               onClick={() => choose(target.id)}
             >
-              {titleOf(target, terminals, texts)}
+              {formatTitle(target, terminals, texts)}
             </button>
             <button
               type="button"
               class="close"
-              aria-label={`${texts.page.close}: ${titleOf(target, terminals, texts)}`}
+              aria-label={`${texts.page.close}: ${formatTitle(target, terminals, texts)}`}
               onClick={() => close(target.id)}
             >
               ✕

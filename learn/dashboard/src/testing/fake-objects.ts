@@ -16,7 +16,7 @@ const KINDS: ObjectKind[] = [
 ];
 const CONFLICT = "Operation cannot be fulfilled on deployments.apps: the object has been modified";
 
-const yamlOf = (type: string, name: string, version: number, fields: string) =>
+const renderYaml = (type: string, name: string, version: number, fields: string) =>
   `apiVersion: ${type.slice(0, type.lastIndexOf("/"))}\nkind: ${KINDS.find((kind) => kind.type === type)!.kind}\nmetadata:\n  name: ${name}\n  namespace: default\n  resourceVersion: "${version}"\n${fields}`;
 
 /**
@@ -47,9 +47,14 @@ export class FakeObjects {
 
   yaml(type: string, name: string, { revealSecret = false } = {}): string {
     if (type === "v1/secrets") {
-      return yamlOf(type, name, 7, `data:\n  password: ${revealSecret ? "aGVsbG8=" : "5 bytes"}\n`);
+      return renderYaml(
+        type,
+        name,
+        7,
+        `data:\n  password: ${revealSecret ? "aGVsbG8=" : "5 bytes"}\n`,
+      );
     }
-    return yamlOf(
+    return renderYaml(
       type,
       name,
       this.version,

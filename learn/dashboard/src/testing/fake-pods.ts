@@ -4,8 +4,8 @@ import type { FakeWorld } from "./fake-world.ts";
 
 const APPS = ["web", "rng", "hasher", "worker", "redis"];
 const DEPLOY_EVERY_MS = 6000;
-const appOf = (pod: Key<"pod">) => pod.split("/")[2]!.split("-")[0]!;
-const replicaSetOf = (app: string): Key<"replicaset"> => `replicaset/default/${app}-7d4b9c6f5`;
+const getAppName = (pod: Key<"pod">) => pod.split("/")[2]!.split("-")[0]!;
+const getReplicaSetKey = (app: string): Key<"replicaset"> => `replicaset/default/${app}-7d4b9c6f5`;
 
 /** The pods of a fake cluster, whose Deployments are scaled up and down periodically. */
 export class FakePods {
@@ -35,12 +35,12 @@ export class FakePods {
     const { world } = this;
     const pods = world
       .all("pod")
-      .filter(([key, { status }]) => appOf(key) === app && status !== "Terminating");
+      .filter(([key, { status }]) => getAppName(key) === app && status !== "Terminating");
     const ready = pods.filter(([, pod]) => pod.ready);
     const counts = { desired: pods.length, ready: ready.length };
     const owner = `workload/default/Deployment/${app}` as const;
     world.set(owner, { ...counts, updated: pods.length });
-    world.set(replicaSetOf(app), { ...counts, revision: 1, owner });
+    world.set(getReplicaSetKey(app), { ...counts, revision: 1, owner });
     world.set(`service/default/${app}`, {
       type: "ClusterIP",
       address: `10.96.7.${APPS.indexOf(app) + 3}`,
@@ -80,7 +80,7 @@ export class FakePods {
     for (const [key, pod] of this.world.all("pod")) {
       if (pod.node !== node) continue;
       this.remove(key);
-      this.start(this.create(appOf(key), ""));
+      this.start(this.create(getAppName(key), ""));
     }
   }
 
@@ -92,7 +92,7 @@ export class FakePods {
     const addresses = [`10.244.${++this.created >> 8}.${this.created & 255}`];
     const owners = {
       owner: `workload/default/Deployment/${app}`,
-      replicaSet: replicaSetOf(app),
+      replicaSet: getReplicaSetKey(app),
     } as const;
     this.world.set(pod, { node, status, ready, restarts: 0, ...owners, addresses, createdAt: now });
     return pod;
@@ -100,7 +100,7 @@ export class FakePods {
   private remove(pod: Key<"pod">): void {
     this.world.emit({ type: "pod-deleted", pod });
     this.world.change(pod, { status: "Terminating", ready: false });
-    this.count(appOf(pod));
+    this.count(getAppName(pod));
     this.world.later(1200, () => this.world.set(pod, null));
   }
 
@@ -111,7 +111,7 @@ export class FakePods {
       .all("node")
       .filter(([, { role, state, pool }]) => role === "worker" && state === "running" && !pool);
     const node = workers[world.below(workers.length)]?.[0].slice("node/".length) ?? "";
-    const service: Key<"service"> = `service/default/${appOf(pod)}`;
+    const service: Key<"service"> = `service/default/${getAppName(pod)}`;
     const begin = world.now;
     const steps: Trace["steps"] = [{ at: begin, what: "created", subject: pod }];
 
@@ -125,8 +125,12 @@ export class FakePods {
       world.later(afterMs, run);
     };
 
-    world.emit({ type: "pod-created", pod, owner: `workload/default/Deployment/${appOf(pod)}` });
-    this.count(appOf(pod));
+    world.emit({
+      type: "pod-created",
+      pod,
+      owner: `workload/default/Deployment/${getAppName(pod)}`,
+    });
+    this.count(getAppName(pod));
 
     step(14, "scheduled", () => {
       world.change(pod, { node, status: "ContainerCreating" });
@@ -139,7 +143,7 @@ export class FakePods {
     step(780, "ready", () => {
       world.change(pod, { ready: true });
       world.emit({ type: "pod-ready", pod });
-      this.count(appOf(pod));
+      this.count(getAppName(pod));
     });
     step(802, "endpoint", () =>
       world.emit({ type: "endpoints-changed", service, added: [pod], removed: [] }),
@@ -176,7 +180,7 @@ export class FakePods {
     const desired = (world.get<"workload">(subject)?.desired ?? 0) + (round % 2 === 1 ? 1 : -1);
     world.emit({
       type: "replicaset-scaled",
-      replicaSet: replicaSetOf(name),
+      replicaSet: getReplicaSetKey(name),
       desired,
       owner: subject,
     });
@@ -188,7 +192,7 @@ export class FakePods {
     if (round % 2 === 1) {
       steps.push(...this.start(this.create(name, "")));
     } else {
-      const [pod] = world.all("pod").findLast(([key]) => appOf(key) === name) ?? [];
+      const [pod] = world.all("pod").findLast(([key]) => getAppName(key) === name) ?? [];
       if (pod) this.remove(pod);
     }
     this.traces.set(request.id, { request, steps });

@@ -34,7 +34,7 @@ interface Timeline extends Size {
   goTo(at: number): void;
 }
 
-function timelineOf(dashboard: Dashboard, spanMs: number, size: Size): Timeline {
+function createTimeline(dashboard: Dashboard, spanMs: number, size: Size): Timeline {
   const now = () => dashboard.deps.now();
   const view = (): View => ({
     at: dashboard.selectedTime.peek() ?? now(),
@@ -66,7 +66,7 @@ export function Axis() {
   const isExpanded = useIsExpanded();
   const size = useSize(canvas);
 
-  const timeline = timelineOf(dashboard, spanMs, size);
+  const timeline = createTimeline(dashboard, spanMs, size);
   const { view, goTo, now } = timeline;
   const zoom = (factor: number) => setSpan(zoomSpan(spanMs, factor));
 

@@ -50,7 +50,7 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
       tone: "plain",
       height: 0.6,
       event,
-      ...appearanceOf(event),
+      ...chooseAppearance(event),
     };
 
     if (event.type === "node-changed") {
@@ -83,7 +83,7 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
   return marks;
 }
 
-function appearanceOf(event: ClusterEvent): Partial<Mark> {
+function chooseAppearance(event: ClusterEvent): Partial<Mark> {
   switch (event.type) {
     case "fault-started":
       return { tone: "bad", label: event.label ?? event.action };

@@ -4,7 +4,7 @@ import { getHead, getTicks, toTime, toX, type View, zoomSpan } from "./scale.ts"
 
 const view: View = { at: 100_000, spanMs: 60_000, widthPx: 1000 };
 
-test("the displayed time is at the playhead, and toX and timeOf are inverses", () => {
+test("the displayed time is at the playhead, and toX and toTime are inverses", () => {
   assert.equal(toX(view, 100_000), getHead(view));
   for (const x of [0, 123, 1000]) assert.equal(Math.round(toX(view, toTime(view, x))), x);
 });

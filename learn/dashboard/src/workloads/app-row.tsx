@@ -17,7 +17,7 @@ const MAX_PODS = 12;
 
 type Health = "ready" | "waiting" | "broken" | "idle";
 
-function healthOf(
+function assessWorkloadHealth(
   { desired, ready }: { desired: number; ready: number },
   pods: readonly AppPod[],
 ): Health {
@@ -26,7 +26,7 @@ function healthOf(
   return ready >= desired ? "ready" : "waiting";
 }
 
-function serviceHealthOf(service: AppService): Health {
+function assessServiceHealth(service: AppService): Health {
   if (countEndpoints(service) > 0) return "ready";
   return service.entry.hasSelector ? "broken" : "idle";
 }
@@ -54,7 +54,7 @@ export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boo
   return (
     <li>
       <details open={isOpen}>
-        <summary data-health={healthOf(counts, pods)}>
+        <summary data-health={assessWorkloadHealth(counts, pods)}>
           <span>
             <strong>{getAppName(app)}</strong> <small>{namespace}</small>
           </span>
@@ -69,7 +69,7 @@ export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boo
           </span>
           <span>
             {services.map((service) => (
-              <span key={service.key} data-failing={serviceHealthOf(service) === "broken"}>
+              <span key={service.key} data-failing={assessServiceHealth(service) === "broken"}>
                 {splitKey(service.key)[1]}: {strings.endpoints(countEndpoints(service))}{" "}
               </span>
             ))}
@@ -105,7 +105,7 @@ function AppTree({ app, follow }: AppProps) {
           <ObjectBox
             of={workload.key}
             kind={`${kind} · ${namespace}`}
-            health={healthOf(workload.entry, pods)}
+            health={assessWorkloadHealth(workload.entry, pods)}
           >
             {(kind === "Job" ? strings.completed : strings.ready)(
               workload.entry.ready,
@@ -156,7 +156,11 @@ function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOw
   return (
     <div class="group" data-owned={isOwned}>
       {replicaSet && (
-        <ObjectBox of={replicaSet.key} kind="ReplicaSet" health={healthOf(replicaSet.entry, pods)}>
+        <ObjectBox
+          of={replicaSet.key}
+          kind="ReplicaSet"
+          health={assessWorkloadHealth(replicaSet.entry, pods)}
+        >
           {strings.ready(replicaSet.entry.ready, replicaSet.entry.desired)}
           {replicaSet.entry.revision > 0 && ` · ${strings.revision(replicaSet.entry.revision)}`}
         </ObjectBox>
@@ -218,7 +222,7 @@ function Service({ service }: { service: AppService }) {
   const { type, address, hasSelector } = entry;
   const endpoints = countEndpoints(service);
   return (
-    <ObjectBox of={key} kind={`Service · ${type}`} health={serviceHealthOf(service)}>
+    <ObjectBox of={key} kind={`Service · ${type}`} health={assessServiceHealth(service)}>
       <span>{address === "None" ? strings.headless : address}</span>{" "}
       {(hasSelector || endpoints > 0) && <span>{strings.endpoints(endpoints)}</span>}{" "}
       {rate > 0 && <em>{strings.rate(rate)}</em>}

@@ -58,7 +58,7 @@ const BASE: DrillFiles = {
  * Returns a catalog whose causes vary in level, symptom, topic and needs. Every fourth touches the
  * same thing.
  */
-function catalogOf(count: number): Catalog {
+function createCatalog(count: number): Catalog {
   const causes = Array.from({ length: count }, (_, i) => {
     const needs = { realNodes: i % 5 === 0 };
     const spec = {
@@ -72,13 +72,13 @@ function catalogOf(count: number): Catalog {
   return readCatalog({ ...BASE, ...Object.fromEntries(causes) });
 }
 
-const CATALOG = catalogOf(30);
+const CATALOG = createCatalog(30);
 const NODES = { controlPlanes: ["cp1"], workers: ["worker1", "worker2"] };
 const PLAYGROUND = { controlPlanes: 3, workers: 2, realNodes: false, nodeDisks: false };
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
 const generate = (draw: Draw, catalog = CATALOG) =>
   createDrill(catalog, draw, pickCauses(catalog, draw), NODES);
-const namesOf = (items: readonly { name: string }[]) => items.map(({ name }) => name);
+const listNames = (items: readonly { name: string }[]) => items.map(({ name }) => name);
 
 describe("the format", () => {
   const INVALID: [path: string, text: string, error: RegExp][] = [
@@ -132,7 +132,7 @@ describe("the generator", () => {
   test("a seed always gives the same drill, and seeds vary its causes, names, nodes and ticket", () => {
     assert.deepEqual(
       generate({ seed: 7, level: 3 }),
-      generate({ seed: 7, level: 3 }, catalogOf(30)),
+      generate({ seed: 7, level: 3 }, createCatalog(30)),
     );
     const drills = SEEDS.map((seed) => generate({ seed, level: 1 }));
     const distinct = (of: (drill: (typeof drills)[number]) => unknown) =>
@@ -181,11 +181,11 @@ describe("the generator", () => {
   });
 
   test("a new cause only changes the drills that it takes part in", () => {
-    const larger = catalogOf(31);
+    const larger = createCatalog(31);
     for (const seed of SEEDS) {
-      const after = namesOf(pickCauses(larger, { seed, level: 3 }));
+      const after = listNames(pickCauses(larger, { seed, level: 3 }));
       if (!after.includes("c30")) {
-        assert.deepEqual(after, namesOf(pickCauses(CATALOG, { seed, level: 3 })));
+        assert.deepEqual(after, listNames(pickCauses(CATALOG, { seed, level: 3 })));
       }
     }
   });
@@ -215,7 +215,7 @@ const MINUTE_MS = 60_000;
 const PASS: DrillEvent = { type: "checked", sinceMs: 0 };
 
 /** Returns a journal with one entry a minute. */
-function journalOf(causes: string[], ...events: DrillEvent[]): DrillEntry[] {
+function createJournal(causes: string[], ...events: DrillEvent[]): DrillEntry[] {
   const started: DrillEvent = {
     type: "drill-started",
     run: "1",
@@ -262,7 +262,7 @@ describe("scoring", () => {
 
   for (const [title, events, outcome, points] of CASES) {
     test(`${title}: ${points} points`, () => {
-      const attempt = replayDrill(journalOf(["a", "b"], ...events));
+      const attempt = replayDrill(createJournal(["a", "b"], ...events));
       assert.equal(
         attempt.progress.state === "finished" ? attempt.progress.outcome : attempt.progress.state,
         outcome,
@@ -274,17 +274,17 @@ describe("scoring", () => {
 
 describe("the view", () => {
   const drill = generate({ seed: 1, level: 1 });
-  const [name = ""] = namesOf(drill.causes);
+  const [name = ""] = listNames(drill.causes);
   const record = { drill, isChosen: false, lastCheck: [], actions: [], exam: undefined };
 
   test("says nothing about the cause of a broken cluster, except in hints that were bought", () => {
     assert.ok(
-      !JSON.stringify(buildDrillView({ ...record, entries: journalOf([name]) }, "en", 0)).includes(
-        name,
-      ),
+      !JSON.stringify(
+        buildDrillView({ ...record, entries: createJournal([name]) }, "en", 0),
+      ).includes(name),
     );
     const { hints, hasMoreHints } = buildDrillView(
-      { ...record, entries: journalOf([name], { type: "hinted", sinceMs: 0, cause: name }) },
+      { ...record, entries: createJournal([name], { type: "hinted", sinceMs: 0, cause: name }) },
       "en",
       0,
     );
@@ -295,7 +295,11 @@ describe("the view", () => {
     const library =
       "# Functions.\n\n# Repairs it.\nrepair() { :; }\n\n# break NAME: breaks it.\nbreak() { :; }\n\n# Unused.\nrep() { :; }\n";
     const view = buildDrillView(
-      { ...record, drill: { ...drill, library }, entries: journalOf([name], { type: "gave-up" }) },
+      {
+        ...record,
+        drill: { ...drill, library },
+        entries: createJournal([name], { type: "gave-up" }),
+      },
       "en",
       0,
     );
@@ -308,7 +312,7 @@ describe("the view", () => {
   });
 
   test("the debrief has the learner's actions in order, without those of grading", () => {
-    const entries = journalOf(
+    const entries = createJournal(
       [name],
       { type: "checked", sinceMs: 50_000, failed: "restart" },
       { type: "gave-up" },
@@ -326,26 +330,26 @@ describe("the view", () => {
 describe("an exam", () => {
   test("repeats no cause, fits the cluster, and is refused if there are too few causes", () => {
     const causes =
-      planExam(catalogOf(60), 1, "etcd", PLAYGROUND)?.drills.flatMap(({ draw }) =>
-        pickCauses(catalogOf(60), draw),
+      planExam(createCatalog(60), 1, "etcd", PLAYGROUND)?.drills.flatMap(({ draw }) =>
+        pickCauses(createCatalog(60), draw),
       ) ?? [];
     assert.ok(
       causes.length >= 7 &&
-        new Set(namesOf(causes)).size === causes.length &&
+        new Set(listNames(causes)).size === causes.length &&
         causes.every(({ needs }) => !needs.realNodes),
     );
-    assert.equal(planExam(catalogOf(4), 1, undefined, PLAYGROUND), undefined);
+    assert.equal(planExam(createCatalog(4), 1, undefined, PLAYGROUND), undefined);
   });
 
   test("shares its time between its drills, and counts those that weren't reached as 0", () => {
-    const first = planExam(catalogOf(60), 1, "etcd", PLAYGROUND);
+    const first = planExam(createCatalog(60), 1, "etcd", PLAYGROUND);
     assert.ok(first);
     const second = advanceExam(
       first,
-      replayDrill(journalOf(["a"], PASS, { type: "answered", causes: ["a"] })),
+      replayDrill(createJournal(["a"], PASS, { type: "answered", causes: ["a"] })),
       99 * MINUTE_MS,
     );
-    const open = journalOf(["b"]);
+    const open = createJournal(["b"]);
     assert.equal(getDeadline(second, replayDrill(open)), 58 * MINUTE_MS);
     assert.equal(buildExamView(second, replayDrill(open), MINUTE_MS, "en").result, undefined);
     const late = replayDrill([...open, { type: "timed-out", atMs: 58 * MINUTE_MS }]);

@@ -60,7 +60,7 @@ const CHOICE_COUNT = 8;
 /** Bounds the search for a drill that fits a cluster. */
 const MAX_SEEDS_TRIED = 500;
 
-const nameOf = ({ name }: { name: string }): string => name;
+const getName = ({ name }: { name: string }): string => name;
 
 /**
  * Whether two causes can be in one drill. A broken control plane would keep a second cause in it
@@ -81,7 +81,7 @@ export function areCompatible(a: Cause, b: Cause): boolean {
  */
 export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): Cause[] {
   const isInTopic = (cause: Cause) => (topic ? cause.topic === topic : !isTask(cause));
-  const shuffled = shuffle(seed, `causes at level ${level}`, causes, nameOf);
+  const shuffled = shuffle(seed, `causes at level ${level}`, causes, getName);
   const candidates = shuffled.filter(isInTopic);
   const distance = (cause: Cause) => Math.abs(cause.level - level);
   const picked = candidates.toSorted((a, b) => distance(a) - distance(b)).slice(0, 1);
@@ -199,8 +199,8 @@ function choicesFor(catalog: Catalog, seed: number, causes: readonly Cause[]): C
     Number(causes.some((cause) => cause[field] === other[field]));
   const plausibility = (other: Cause) => 2 * shares("symptom", other) + shares("topic", other);
   const others = catalog.causes.filter((other) => !causes.includes(other) && !isTask(other));
-  const distractors = shuffle(seed, "distractors", others, nameOf).sort(
+  const distractors = shuffle(seed, "distractors", others, getName).sort(
     (a, b) => plausibility(b) - plausibility(a),
   );
-  return shuffle(seed, "choices", [...causes, ...distractors].slice(0, CHOICE_COUNT), nameOf);
+  return shuffle(seed, "choices", [...causes, ...distractors].slice(0, CHOICE_COUNT), getName);
 }

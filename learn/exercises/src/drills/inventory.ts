@@ -101,7 +101,7 @@ const HELPER_POD = /^pods\/helper-pod-\S+ -n kube-system$/;
 /** `kubectl rollout restart` sets this annotation, which is no change of configuration. */
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
-const keyOf = (resource: string, name = "", namespace = ""): string =>
+const formatObjectKey = (resource: string, name = "", namespace = ""): string =>
   `${resource}/${name}${namespace && ` -n ${namespace}`}`;
 const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?.[1];
 
@@ -119,7 +119,7 @@ export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>
   for (const [resource, items] of lists) {
     for (const object of items) {
       const { name, namespace, ownerReferences = [], deletionTimestamp } = object.metadata;
-      const key = keyOf(resource, name, namespace);
+      const key = formatObjectKey(resource, name, namespace);
       const isManagedPod =
         resource === Pods.resource && (ownerReferences.length > 0 || HELPER_POD.test(key));
       if (!isManagedPod && !deletionTimestamp && !terminating.includes(namespace)) {
@@ -132,12 +132,12 @@ export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>
     ({ resource }) => lists.get(resource) ?? [],
   ) as ClusterRoleBinding[];
   return {
-    objects: Object.fromEntries([...objects].map(([key, object]) => [key, hashOf(object)])),
-    administrators: bindings.flatMap((binding) => administratorsOf(binding, objects)),
+    objects: Object.fromEntries([...objects].map(([key, object]) => [key, hashObject(object)])),
+    administrators: bindings.flatMap((binding) => listAdministrators(binding, objects)),
   };
 }
 
-function hashOf({ metadata, status: _, ...contents }: KubeObject): number {
+function hashObject({ metadata, status: _, ...contents }: KubeObject): number {
   return hash(JSON.stringify(canonical({ ...contents, labels: metadata.labels })) ?? "");
 }
 
@@ -153,14 +153,14 @@ function canonical(value: unknown): unknown {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function administratorsOf(
+function listAdministrators(
   { metadata, roleRef, subjects = [] }: ClusterRoleBinding,
   objects: ReadonlyMap<string, KubeObject>,
 ): string[] {
   const isClusterRole = roleRef.kind === ClusterRoles.kind;
   const key = isClusterRole
-    ? keyOf(ClusterRoles.resource, roleRef.name)
-    : keyOf(Roles.resource, roleRef.name, metadata.namespace);
+    ? formatObjectKey(ClusterRoles.resource, roleRef.name)
+    : formatObjectKey(Roles.resource, roleRef.name, metadata.namespace);
   const { rules = [] } = (objects.get(key) ?? {}) as Partial<Role>;
   const hasWildcard = rules.some(({ verbs, resources = [] }) =>
     [...verbs, ...resources].includes("*"),

@@ -54,7 +54,7 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
     ...(drill.causes.some(isTask) && { isTask: true as const }),
     ...(exam
       ? { exam: buildExamView(exam, attempt, nowMs, language) }
-      : { command: commandOf(record) }),
+      : { command: formatCommand(record) }),
     namespace: drill.namespace,
     ticket: drill.symptoms.map(({ ticket, variables }) => fillText(ticket[language], variables)),
     application: fillText(drill.application.description[language], drill.application.variables),
@@ -62,7 +62,7 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
     elapsedMs: computeElapsed(attempt, nowMs),
     points: computePoints(attempt),
     hints: hinted.flatMap((name, i) =>
-      hintOf(drill, name, countOf(name, hinted.slice(0, i)), language),
+      renderHint(drill, name, countOccurrences(name, hinted.slice(0, i)), language),
     ),
     hasMoreHints:
       !exam && progress.state === "broken" && causesWithHints(drill, attempt).length > 0,
@@ -78,42 +78,42 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
       return {
         state: "repaired",
         ...common,
-        choices: drill.choices.map((cause) => titleOf(cause, language)),
+        choices: drill.choices.map((cause) => renderTitle(cause, language)),
       };
     case "finished":
       return {
         state: "finished",
         outcome: progress.outcome,
         ...common,
-        debrief: debriefOf(record, progress.named, language),
+        debrief: buildDebrief(record, progress.named, language),
       };
   }
 }
 
-function commandOf({ drill: { seed, level, topic, causes }, isChosen }: DrillRecord): string {
+function formatCommand({ drill: { seed, level, topic, causes }, isChosen }: DrillRecord): string {
   const selection = isChosen
     ? causes.map(({ name }) => `--cause ${name}`)
     : [...(topic ? [`--topic ${topic}`] : []), `--level ${level}`];
   return `flotilla drill ${selection.join(" ")} --seed ${seed}`;
 }
 
-const countOf = (name: string, names: readonly string[]): number =>
+const countOccurrences = (name: string, names: readonly string[]): number =>
   names.filter((each) => each === name).length;
 
-const titleOf = (cause: Bound<Cause>, language: Language): string =>
+const renderTitle = (cause: Bound<Cause>, language: Language): string =>
   fillText(cause[language].title, cause.variables);
 
-const hintOf = ({ causes }: Drill, name: string, index: number, language: Language): string[] =>
+const renderHint = ({ causes }: Drill, name: string, index: number, language: Language): string[] =>
   causes
     .filter((cause) => cause.name === name)
     .map((cause) => fillText(cause[language].hints[index] ?? "", cause.variables));
 
 /** Returns the causes with unread hints, in the order in which to repair them. */
 export const causesWithHints = ({ causes }: Drill, { hinted }: Attempt): Bound<Cause>[] =>
-  causes.toReversed().filter(({ name, en }) => countOf(name, hinted) < en.hints.length);
+  causes.toReversed().filter(({ name, en }) => countOccurrences(name, hinted) < en.hints.length);
 
 /** Returns a script for display, after the comments of the library's functions that it calls. */
-function scriptOf(script: string, { variables }: Bound<Cause>, { library }: Drill): string {
+function formatScript(script: string, { variables }: Bound<Cause>, { library }: Drill): string {
   const isCalled = (name: string) =>
     new RegExp(`(?:^|[;&|(])\\s*${name}(?![\\w=-])`, "m").test(script);
   const comments = [...library.matchAll(COMMENTED_FUNCTION)]
@@ -125,7 +125,7 @@ function scriptOf(script: string, { variables }: Bound<Cause>, { library }: Dril
   return comments.join("") + fillScript(script, variables);
 }
 
-function debriefOf(
+function buildDebrief(
   { drill, entries, actions }: DrillRecord,
   named: readonly string[],
   language: Language,
@@ -136,24 +136,24 @@ function debriefOf(
   return {
     causes: drill.causes.toReversed().map((cause) => ({
       name: cause.name,
-      title: titleOf(cause, language),
+      title: renderTitle(cause, language),
       explanation: fillText(cause[language].explanation, cause.variables),
-      break: scriptOf(cause.break, cause, drill),
-      solution: scriptOf(cause.solution, cause, drill),
+      break: formatScript(cause.break, cause, drill),
+      solution: formatScript(cause.solution, cause, drill),
       named: named.includes(cause.name),
       source: cause.source,
     })),
     wrongChoices: drill.choices
       .filter(({ name }) => named.includes(name) && !isTrue(name))
-      .map((cause) => titleOf(cause, language)),
+      .map((cause) => renderTitle(cause, language)),
     actions: [
       ...actions.filter(isByLearner),
-      ...entries.map(actionOf).filter((action) => action !== undefined),
+      ...entries.map(toAction).filter((action) => action !== undefined),
     ].sort((a, b) => a.atMs - b.atMs),
   };
 }
 
-function actionOf(entry: DrillEntry): Action | undefined {
+function toAction(entry: DrillEntry): Action | undefined {
   const { atMs } = entry;
   if (entry.type === "hinted") return { atMs, text: "drill hint" };
   if (entry.type === "reset") return { atMs, text: "drill reset" };

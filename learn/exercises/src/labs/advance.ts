@@ -15,7 +15,7 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   const entries: Entry[] = [];
   const next: Run = { ...run, recorded: { ...run.recorded }, at: { ...run.at } };
   for (const { name, value, when } of step.record) {
-    const variables = variablesOf(next, observation);
+    const variables = buildVariables(next, observation);
     if (name in next.recorded) continue;
     // Facts are recorded in order, so a pod's recovery can't be recorded before its loss.
     if (when && when.evaluate(variables) !== true) break;
@@ -53,14 +53,14 @@ export function missingIn(
   // An answer can be graded only once the correct value has been recorded.
   const isGraded = ask.every((question) => getCorrectAnswer(question, run) !== undefined);
   const isSatisfied =
-    isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
+    isGraded && (done === undefined || done.evaluate(buildVariables(run, observation)) === true);
   if (!isSatisfied || record.some(({ name }) => !(name in run.recorded))) {
     missing.push({ kind: "state" });
   }
   return missing;
 }
 
-const variablesOf = (
+const buildVariables = (
   { startedMs, values: my, recorded, at }: Run,
   { atMs, objects, ...observed }: Observation,
 ) => ({

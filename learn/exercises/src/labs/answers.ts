@@ -145,7 +145,7 @@ function numberIn(text: string, unit: Unit | undefined): number | undefined {
       ? NUMBER_WORDS.findIndex((words) => words.includes(word))
       : Number(digits.replace(",", "."));
   if (digits === undefined && number < 0) return undefined;
-  const factor = suffix === "" ? 1 : factorOf(suffix, unit);
+  const factor = suffix === "" ? 1 : findUnitFactor(suffix, unit);
   return factor === undefined ? undefined : number * factor;
 }
 
@@ -153,7 +153,7 @@ function numberIn(text: string, unit: Unit | undefined): number | undefined {
  * Returns what a number with this suffix must be multiplied by, or undefined if the suffix doesn't
  * fit the question.
  */
-function factorOf(suffix: string, unit: Unit | undefined): number | undefined {
+function findUnitFactor(suffix: string, unit: Unit | undefined): number | undefined {
   if (unit) return UNITS[unit].find(([spelling]) => spelling.test(suffix))?.[1];
   return COUNTED.test(suffix) && !MAGNITUDE.test(suffix) ? 1 : undefined;
 }

@@ -3,13 +3,13 @@ import {
   type CelType,
   CostError,
   compile,
+  createMapType,
   DOUBLE,
   DYN,
   EvaluationError,
   fn,
   fromJson,
   type Library,
-  mapOf,
   method,
   type Program,
   STRING,
@@ -71,7 +71,11 @@ export interface Observation {
  * Variables that only depend on the journal: the learner's values, what was recorded, and when, in
  * seconds since the start.
  */
-const RECORDED: Record<string, CelType> = { my: DYN, recorded: DYN, at: mapOf(STRING, DOUBLE) };
+const RECORDED: Record<string, CelType> = {
+  my: DYN,
+  recorded: DYN,
+  at: createMapType(STRING, DOUBLE),
+};
 const OBSERVED: Record<string, CelType> = {
   /** Seconds since the start of the lab. */
   now: DOUBLE,

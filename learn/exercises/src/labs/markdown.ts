@@ -20,52 +20,52 @@ export type Block =
 export const readMarkdown = (text: string): Block[] =>
   marked
     .lexer(text)
-    .map((token) => blockOf(token as MarkedToken))
+    .map((token) => toBlock(token as MarkedToken))
     .filter((block) => block !== undefined);
 
 /** Parses inline Markdown. */
 export const readLine = (text: string): Inline[] =>
-  joined(marked.Lexer.lexInline(text).flatMap(inlineOf));
+  joined(marked.Lexer.lexInline(text).flatMap(toInline));
 
-function blockOf(token: MarkedToken): Block | undefined {
+function toBlock(token: MarkedToken): Block | undefined {
   switch (token.type) {
     case "space":
       return undefined;
     case "code":
       return { kind: "code", text: token.text };
     case "heading":
-      return { kind: "heading", parts: partsOf(token) };
+      return { kind: "heading", parts: toInlineParts(token) };
     case "list":
       return {
         kind: "list",
         ordered: token.ordered,
         start: Number(token.start) || 1,
-        items: token.items.map(partsOf),
+        items: token.items.map(toInlineParts),
       };
     case "paragraph":
-      return { kind: "paragraph", parts: partsOf(token) };
+      return { kind: "paragraph", parts: toInlineParts(token) };
     default:
       return { kind: "paragraph", parts: [token.raw.trim()] };
   }
 }
 
-const partsOf = ({ tokens = [] }: { tokens?: Token[] }): Inline[] =>
-  joined(tokens.flatMap(inlineOf));
+const toInlineParts = ({ tokens = [] }: { tokens?: Token[] }): Inline[] =>
+  joined(tokens.flatMap(toInline));
 
-function inlineOf(generic: Token): Inline[] {
+function toInline(generic: Token): Inline[] {
   const token = generic as MarkedToken;
   switch (token.type) {
     case "codespan":
       return [{ kind: "code", text: token.text }];
     case "strong":
     case "em":
-      return [{ kind: token.type, parts: partsOf(token) }];
+      return [{ kind: token.type, parts: toInlineParts(token) }];
     case "link":
       return isWebLink(token) ? [{ kind: "link", text: token.text, to: token.href }] : [token.raw];
     case "paragraph":
-      return partsOf(token);
+      return toInlineParts(token);
     case "text":
-      return token.tokens ? partsOf(token) : [token.text.replaceAll(/\s*\n\s*/g, " ")];
+      return token.tokens ? toInlineParts(token) : [token.text.replaceAll(/\s*\n\s*/g, " ")];
     case "escape":
       return [token.text];
     default:

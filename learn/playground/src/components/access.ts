@@ -43,7 +43,7 @@ export const accessOfNode = (node: string, servers: readonly string[]): Access =
 
 /** Connects a process to the API servers, in the same way as a component's kubeconfig does. */
 export function connect(process: SimProcess, { user, servers }: Access): ApiClient {
-  return createClient(depsOf(process), configOf(user, servers));
+  return createClient(createDeps(process), buildClientConfig(user, servers));
 }
 
 /**
@@ -55,8 +55,8 @@ export function connectFromOutside(
   { user, servers }: Access,
   isUsable: (index: number) => boolean,
 ): ApiClient {
-  const deps = depsOf(process);
-  const config = configOf(user, servers);
+  const deps = createDeps(process);
+  const config = buildClientConfig(user, servers);
   return createClient({ ...deps, servers: new CheckedServers(deps, config, isUsable) }, config);
 }
 
@@ -65,7 +65,7 @@ class CheckedServers extends ServerPool {
   private readonly isUsable: (index: number) => boolean;
 
   constructor(
-    deps: ReturnType<typeof depsOf>,
+    deps: ReturnType<typeof createDeps>,
     config: ClientConfig,
     isUsable: (index: number) => boolean,
   ) {
@@ -89,18 +89,18 @@ export function connectAccounts(
   process: SimProcess,
   servers: readonly string[],
 ): (account: string) => ApiClient {
-  const deps = depsOf(process);
-  const shared = new ServerPool(deps, configOf("", servers));
+  const deps = createDeps(process);
+  const shared = new ServerPool(deps, buildClientConfig("", servers));
   return (account) => {
     const config = {
-      ...configOf(accountUser(account), servers),
+      ...buildClientConfig(accountUser(account), servers),
       userAgent: `kube-controller-manager/${account}`,
     };
     return createClient({ ...deps, servers: shared }, config);
   };
 }
 
-const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
+const buildClientConfig = (user: string, servers: readonly string[]): ClientConfig => ({
   server: "http://in-memory",
   grpcServers: servers.map((url) => new URL(url).host),
   tls: {},
@@ -108,7 +108,7 @@ const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
   userAgent: user.split(":")[1] ?? user,
 });
 
-const depsOf = ({ clock, random, log, dial }: SimProcess) => ({
+const createDeps = ({ clock, random, log, dial }: SimProcess) => ({
   clock,
   random,
   log,

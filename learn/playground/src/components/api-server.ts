@@ -62,7 +62,7 @@ export interface RunningServer {
 
 /** Returns the API server without TLS: it serves gRPC, and its callers have tokens. */
 export function apiServer(options: ApiServerOptions): Program {
-  const config = configOf(options);
+  const config = buildConfig(options);
   const { kubelets, pods, address } = options;
 
   return (process) => {
@@ -107,7 +107,7 @@ export function apiServer(options: ApiServerOptions): Program {
  * Returns the API server's configuration: upstream's defaults, with RBAC and the Node authorizer as
  * kubeadm sets them.
  */
-function configOf({
+function buildConfig({
   address,
   etcdServers,
   nodes,

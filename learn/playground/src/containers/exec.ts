@@ -12,7 +12,7 @@ export function runFor(
   argv: readonly string[],
   hasTerminal: boolean,
 ): Promise<number> {
-  const stdin = stdinOf(client);
+  const stdin = connectStdin(client);
   const show = (text: string) => void client.stdout(Buffer.from(text));
   const started = (process: Process) => client.onClose(() => process.send("HUP"));
   if (hasTerminal) {
@@ -36,10 +36,10 @@ export function attachTo(containers: NodeContainers, id: string, client: Command
     ended: () => client.finish({ status: "Success" }),
   });
   client.onClose(unsubscribe);
-  stdinOf(client, containers.typed(id));
+  connectStdin(client, containers.typed(id));
 }
 
-function stdinOf(client: CommandClient, stdin = new Queue<string>()): Queue<string> {
+function connectStdin(client: CommandClient, stdin = new Queue<string>()): Queue<string> {
   const decoder = new TextDecoder();
   client.onStdin((data) => stdin.push(decoder.decode(data, { stream: true })));
   client.onStdinEnd(() => stdin.end());

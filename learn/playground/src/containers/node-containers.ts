@@ -26,7 +26,7 @@ const NDOTS = 5;
 const KILLED = 137;
 
 /** Converts a CRI limit, where 0 means unlimited, to a number of bytes. */
-const limitOf = (limitBytes: number): number => limitBytes || Number.POSITIVE_INFINITY;
+const normalizeLimit = (limitBytes: number): number => limitBytes || Number.POSITIVE_INFINITY;
 
 function resolvConf({ dnsConfig }: PodSandboxConfig): string {
   const { searches = [], servers = [], options = [] } = dnsConfig ?? {};
@@ -116,7 +116,7 @@ export class NodeContainers implements ContainerBackend {
       endpoint: this.endpointOf(address ?? this.deps.address),
       lookUp: (host) => this.lookUp(host, sandbox, address ?? this.deps.address),
       hasReadOnlyRoot: config.linux?.securityContext?.readonlyRootfs ?? false,
-      memoryLimitBytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
+      memoryLimitBytes: normalizeLimit(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
       reportBug: bugReporter(this.deps.simulator),
       first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, argv, typed, started),
     });
@@ -131,7 +131,7 @@ export class NodeContainers implements ContainerBackend {
       kill: () => container.kill(),
       exec: (probe, timeoutSeconds) => this.exec(container, probe, timeoutSeconds),
       limitMemory(limitBytes) {
-        container.memoryLimitBytes = limitOf(limitBytes);
+        container.memoryLimitBytes = normalizeLimit(limitBytes);
       },
       usage: () => ({ cores: container.cores, memoryBytes: container.memoryBytes }),
     };

@@ -196,7 +196,7 @@ function traffic({ clock, live }: Sources): Collector<Playground> {
     async poll({ servers }) {
       for (const [node, { metrics }] of servers) {
         const counters = await Promise.all(
-          COUNTED.map((name) => countersOf(metrics.registry, name)),
+          COUNTED.map((name) => readCounters(metrics.registry, name)),
         );
         const counts = { ...requestCounts(counters.flat()), atMs: clock.monotonic() };
         const last = before.get(node);
@@ -220,7 +220,7 @@ function traffic({ clock, live }: Sources): Collector<Playground> {
  * Reads a metric's values directly. Serializing them as text would cost more than all other
  * collectors together.
  */
-async function countersOf(
+async function readCounters(
   registry: RunningServer["metrics"]["registry"],
   metric: string,
 ): Promise<Counter[]> {

@@ -71,7 +71,7 @@ async function startMembers(seed: number, fastFailover = false) {
   return { network, members, events, pass, leader, kill, lastElection };
 }
 
-const kindsOf = (steps: readonly ElectionStep[]) => steps.map(({ kind }) => kind).join(" ");
+const formatKinds = (steps: readonly ElectionStep[]) => steps.map(({ kind }) => kind).join(" ");
 
 test("a failover is replayed from the old leader's last message to the commit of the new leader's first entry", async () => {
   for (let seed = 1; seed <= 4; seed++) {
@@ -80,7 +80,7 @@ test("a failover is replayed from the old leader's last message to the commit of
     kill(old);
     await pass(8000);
     const { election, steps } = lastElection();
-    const context = `seed ${seed}: ${kindsOf(steps)}`;
+    const context = `seed ${seed}: ${formatKinds(steps)}`;
     assert.deepEqual(
       [election.won?.member, election.won?.term],
       [leader().name, leader().node?.term],
@@ -89,7 +89,7 @@ test("a failover is replayed from the old leader's last message to the commit of
     // Two members may campaign at the same time, which adds steps in between.
     const order =
       "^contact fault timeout .*pre-vote .*pre-vote-reply .*candidate .*vote .*vote-reply .*elected .*append .*append-reply committed learned$";
-    assert.match(kindsOf(steps), new RegExp(order), context);
+    assert.match(formatKinds(steps), new RegExp(order), context);
     for (const { to, isLost } of steps.slice(1).flatMap(({ messages }) => messages)) {
       assert.equal(isLost, to === old.name, context);
     }
@@ -110,8 +110,8 @@ test("an election that didn't wait for a timeout is replayed without one", async
   const { pass, leader, kill, lastElection } = await startMembers(1, true);
   kill(leader());
   await pass(1000);
-  assert.match(kindsOf(lastElection().steps), /^contact fault early pre-vote .*elected/);
-  assert.doesNotMatch(kindsOf(lastElection().steps), /timeout/);
+  assert.match(formatKinds(lastElection().steps), /^contact fault early pre-vote .*elected/);
+  assert.doesNotMatch(formatKinds(lastElection().steps), /timeout/);
 });
 
 test("the campaigns of a member that was partitioned aren't part of a failover that follows soon after", async () => {
@@ -127,7 +127,7 @@ test("the campaigns of a member that was partitioned aren't part of a failover t
   assert.equal(lastElection().election.won, undefined);
   kill(leader());
   await pass(4000);
-  assert.match(kindsOf(lastElection().steps), /^contact fault timeout .*elected/);
+  assert.match(formatKinds(lastElection().steps), /^contact fault timeout .*elected/);
 });
 
 test("without a quorum, nobody wins, and neither the trace nor the replay keeps growing", async () => {
@@ -137,7 +137,7 @@ test("without a quorum, nobody wins, and neither the trace nor the replay keeps 
   await pass(200_000);
   const { election, steps } = lastElection();
   assert.equal(election.won, undefined);
-  assert.equal(kindsOf(steps), "timeout pre-vote ".repeat(4).trim());
+  assert.equal(formatKinds(steps), "timeout pre-vote ".repeat(4).trim());
   assert.ok(steps.flatMap(({ messages }) => messages).every(({ isLost }) => isLost));
   assert.equal(survivor.running?.replica.traceAfter(0).trace.length, 256);
 });

@@ -58,10 +58,10 @@ export function routeHandlers(
     ),
     ...editorRoutes((work) => work(api)),
     "GET logs": async (query) =>
-      linesOf(playground, query)
+      readLogLines(playground, query)
         .map(({ text }) => text)
         .join("\n"),
-    "GET lines": async (query) => linesOf(playground, query),
+    "GET lines": async (query) => readLogLines(playground, query),
     "GET preview": (query) => loadPage(playground, query.get("url") ?? ""),
     "GET why": whyHandler(playground),
     // The dashboard embeds it in an HTML file.
@@ -85,7 +85,7 @@ export function routeHandlers(
  * Returns the log lines of the component or container that a query names.
  * @throws NotFoundError
  */
-function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
+function readLogLines({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
   const [type, node, component] = key.split("/");
   if (node === undefined || component === undefined) {

@@ -22,7 +22,7 @@ export interface TabDrillDeps {
 }
 
 /** Returns the link that starts this drill, or the exam that it is part of. */
-const linkOf = ({ draw, causes, isChosen, exam }: ActiveDrill): string =>
+const buildDrillLink = ({ draw, causes, isChosen, exam }: ActiveDrill): string =>
   formatLink(
     exam
       ? { action: "start", exam: true, seed: exam.seed, ...(exam.topic && { topic: exam.topic }) }
@@ -111,7 +111,7 @@ export class TabDrills implements TerminalDrills {
     if (!drill) {
       if (!stored) return;
       this.stored = undefined;
-      saved.remove(linkOf(stored.drill));
+      saved.remove(buildDrillLink(stored.drill));
       return onLink("");
     }
     if (
@@ -121,7 +121,10 @@ export class TabDrills implements TerminalDrills {
       return;
     }
     this.stored = { drill, userActions };
-    await saved.write(linkOf(drill), { drill, cluster: await savePlayground(playground, 1) });
-    onLink(linkOf(drill));
+    await saved.write(buildDrillLink(drill), {
+      drill,
+      cluster: await savePlayground(playground, 1),
+    });
+    onLink(buildDrillLink(drill));
   }
 }

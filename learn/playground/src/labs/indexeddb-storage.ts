@@ -28,7 +28,7 @@ export interface DatabaseFactory {
   ): DatabaseRequest<Database> & { onupgradeneeded: (() => void) | null };
 }
 
-const resultOf = <T>(request: DatabaseRequest<T>): Promise<T> =>
+const waitForResult = <T>(request: DatabaseRequest<T>): Promise<T> =>
   new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(new Error("browser storage (IndexedDB) is unavailable"));
@@ -42,7 +42,7 @@ const resultOf = <T>(request: DatabaseRequest<T>): Promise<T> =>
 export function indexedDbStorage(factory: DatabaseFactory, database: string): KeyValueStore {
   const opening = factory.open(database, 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(database);
-  const opened = resultOf(opening);
+  const opened = waitForResult(opening);
 
   const inStore = async <T>(fallback: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
     try {
@@ -58,15 +58,15 @@ export function indexedDbStorage(factory: DatabaseFactory, database: string): Ke
     readAll: () =>
       inStore(new Map<string, string>(), async (store) => {
         const [names, texts] = await Promise.all([
-          resultOf(store.getAllKeys()),
-          resultOf(store.getAll()),
+          waitForResult(store.getAllKeys()),
+          waitForResult(store.getAll()),
         ]);
         return new Map(zip(names, texts));
       }),
-    read: (name) => inStore(undefined, (store) => resultOf(store.get(name))),
+    read: (name) => inStore(undefined, (store) => waitForResult(store.get(name))),
     putIfAbsent: (name, text) =>
       inStore(text, async (store) => {
-        const known = await resultOf(store.get(name));
+        const known = await waitForResult(store.get(name));
         if (known === undefined) store.put(text, name);
         return known ?? text;
       }),

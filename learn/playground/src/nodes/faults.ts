@@ -65,7 +65,7 @@ function nodeFault(
         hits.add(name);
       }
     },
-    effect: async () => effectOf(hits, isPause ? "paused" : "powered off"),
+    effect: async () => describeEffect(hits, isPause ? "paused" : "powered off"),
     async heal() {
       for (const node of nodes.values()) {
         if (isPause) {
@@ -105,14 +105,14 @@ function processFault(
         }
       }
     },
-    effect: async () => effectOf(hits, isPause ? "paused" : "killed"),
+    effect: async () => describeEffect(hits, isPause ? "paused" : "killed"),
     async heal() {
       if (isPause) for (const process of processes) process.resume();
     },
   };
 }
 
-const effectOf = (hits: ReadonlySet<string>, verb: string): Effect => ({
+const describeEffect = (hits: ReadonlySet<string>, verb: string): Effect => ({
   hits: hits.size,
   text: hits.size > 0 ? `${verb} ${[...hits].join(", ")}` : `${verb} nothing yet`,
 });

@@ -89,16 +89,20 @@ function stepsTo(table: Table): string[] {
   const nodes = [...listEntries(table, "node")].filter(([key]) => !broken.has(key));
   const off = nodes
     .filter(([, { state }]) => state === "dead")
-    .map(([key]) => `stop ${nameOf(key)}`);
+    .map(([key]) => `stop ${toTargetName(key)}`);
   const paused = nodes.filter(([, { state }]) => state === "paused");
-  const pausedNodes = new Set(paused.map(([key]) => nameOf(key)));
+  const pausedNodes = new Set(paused.map(([key]) => toTargetName(key)));
   const processes = [...listEntries(table, "process")].filter(
     ([key, { state }]) =>
       state === "paused" &&
       !broken.has(key) &&
       !pausedNodes.has(beforeFirst(key.slice("process/".length), "/")),
   );
-  return [...faults, ...off, ...[...paused, ...processes].map(([key]) => `pause ${nameOf(key)}`)];
+  return [
+    ...faults,
+    ...off,
+    ...[...paused, ...processes].map(([key]) => `pause ${toTargetName(key)}`),
+  ];
 }
 
 function formatStep({ spec, label }: FaultEntry): string {
@@ -108,7 +112,7 @@ function formatStep({ spec, label }: FaultEntry): string {
 }
 
 /** Returns the target name for a key, such as "cp1" or "etcd@cp1". */
-function nameOf(key: Key): string {
+function toTargetName(key: Key): string {
   const [type, node, component] = key.split("/");
   return type === "process" ? `${component}@${node}` : afterLast(key, "/");
 }

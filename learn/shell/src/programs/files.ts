@@ -103,9 +103,9 @@ const touch: Program = {
   },
 };
 
-const copyOf = (entry: File | Directory): File | Directory =>
+const copyEntry = (entry: File | Directory): File | Directory =>
   entry instanceof Directory
-    ? new Directory(new Map([...entry.entries].map(([name, inner]) => [name, copyOf(inner)])))
+    ? new Directory(new Map([...entry.entries].map(([name, inner]) => [name, copyEntry(inner)])))
     : Object.assign(Object.create(Object.getPrototypeOf(entry)), entry);
 
 const cp: Program = {
@@ -132,7 +132,7 @@ const cp: Program = {
       if (destination === path || destination.startsWith(`${path}/`)) {
         throw new FileError(name, "can't be put into itself");
       }
-      files.replace(destination, isMove ? found : copyOf(found));
+      files.replace(destination, isMove ? found : copyEntry(found));
       if (isMove) files.remove(path);
     });
   },

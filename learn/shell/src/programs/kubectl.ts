@@ -38,7 +38,7 @@ export function kubectlProgram({
         random,
         signal,
         cache,
-        files: filesOf(process),
+        files: createFiles(process),
         ...(terminal && { terminal }),
         ...(forward && { forward }),
         ...(serve && { serve }),
@@ -47,7 +47,7 @@ export function kubectlProgram({
         connect,
         edit: (text) => edited(process, text),
         input: () => input.all(),
-        stdin: keysOf(process),
+        stdin: readKeystrokes(process),
         print: (text) => {
           if (!signal.aborted) {
             output.write(typeof text === "string" ? text : decoder.decode(text, { stream: true }));
@@ -81,13 +81,13 @@ async function edited(process: Process, text: string): Promise<string> {
   }
 }
 
-async function* keysOf({ input }: Process): AsyncGenerator<Uint8Array> {
+async function* readKeystrokes({ input }: Process): AsyncGenerator<Uint8Array> {
   for (let text = await input.read(); text !== undefined; text = await input.read()) {
     yield new TextEncoder().encode(text);
   }
 }
 
-function filesOf(process: Process): Files {
+function createFiles(process: Process): Files {
   const { files } = process.system;
 
   return {

@@ -23,7 +23,7 @@ interface Substitution {
  * Parses a script such as "s/a/b/; /^#/d".
  * @throws UsageError
  */
-function editsOf(script: string, extended: boolean): Edit[] {
+function parseEdits(script: string, extended: boolean): Edit[] {
   const edits: Edit[] = [];
   let rest = script;
 
@@ -155,7 +155,7 @@ export const sed: Program = {
       }
     }
     if (scripts.length === 0) throw new UsageError("usage: sed [-nEi] SCRIPT [FILE]...");
-    const edits = editsOf(scripts.join("\n"), flags.has("E") || flags.has("r"));
+    const edits = parseEdits(scripts.join("\n"), flags.has("E") || flags.has("r"));
     const { files } = process.system;
     const change = (text: string) => edited(text, edits, flags.has("n"));
     if (names.length === 0) {

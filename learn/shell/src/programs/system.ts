@@ -4,7 +4,7 @@ import { parseOptions, UsageError } from "./options.ts";
 
 const UNITS: Record<string, number> = { "": 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-function durationOf(text: string): number {
+function parseSleepDuration(text: string): number {
   const [, number, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
   if (text === "infinity" || text === "inf") return Number.POSITIVE_INFINITY;
   const unitMs = UNITS[unit];
@@ -22,7 +22,7 @@ const sleep: Program = {
   async run(process) {
     if (process.args.length === 0) throw new UsageError("missing operand");
     for (
-      let leftMs = process.args.reduce((sum, text) => sum + durationOf(text), 0);
+      let leftMs = process.args.reduce((sum, text) => sum + parseSleepDuration(text), 0);
       leftMs > 0;
       leftMs -= MAX_TIMER_MS
     ) {
@@ -36,7 +36,7 @@ const timeout: Program = {
   names: ["timeout"],
   async run(process) {
     const args = process.args[0] === "-t" ? process.args.slice(1) : process.args;
-    const limitMs = Math.min(durationOf(args[0] ?? ""), MAX_TIMER_MS);
+    const limitMs = Math.min(parseSleepDuration(args[0] ?? ""), MAX_TIMER_MS);
     const child = process.child(args.slice(1));
     const timer = process.system.clock.setTimeout(() => child.kill(124), limitMs);
     return process.runChild(child).finally(() => timer.cancel());

@@ -53,7 +53,7 @@ async function pack(
   const entries = names.flatMap((name) => {
     const path = name.startsWith("/") ? name : `${dir}/${name}`;
     const found = files.find(path);
-    if (found) return [...entriesOf(found, name.replace(/^\/+|(?<=.)\/+$/g, ""))];
+    if (found) return [...walkTarEntries(found, name.replace(/^\/+|(?<=.)\/+$/g, ""))];
     process.errors.write(`tar: ${name}: No such file or directory\n`);
     code = 1;
     return [];
@@ -67,7 +67,7 @@ async function pack(
   return code;
 }
 
-function* entriesOf(entry: File | Directory, name: string): Generator<TarEntry> {
+function* walkTarEntries(entry: File | Directory, name: string): Generator<TarEntry> {
   const isDirectory = entry instanceof Directory;
   const content = Buffer.from(isDirectory ? "" : entry.text);
   yield {
@@ -77,7 +77,7 @@ function* entriesOf(entry: File | Directory, name: string): Generator<TarEntry> 
     content,
   };
   if (isDirectory) {
-    for (const [inner, each] of entry.entries) yield* entriesOf(each, `${name}/${inner}`);
+    for (const [inner, each] of entry.entries) yield* walkTarEntries(each, `${name}/${inner}`);
   }
 }
 

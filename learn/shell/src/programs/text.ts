@@ -7,7 +7,7 @@ import { parsePattern } from "./pattern.ts";
  * Returns the concatenated files, or stdin if there are none.
  * @throws FileError
  */
-async function textOf(process: Process, names: readonly string[]): Promise<string> {
+async function readInputs(process: Process, names: readonly string[]): Promise<string> {
   let text = "";
   for (const name of names.length === 0 ? ["-"] : names) {
     text += name === "-" ? await process.unlessKilled(process.input.all()) : process.read(name);
@@ -15,7 +15,7 @@ async function textOf(process: Process, names: readonly string[]): Promise<strin
   return text;
 }
 
-const linesOf = (text: string): string[] =>
+const splitLines = (text: string): string[] =>
   text === "" ? [] : text.replace(/\n$/, "").split("\n");
 const joined = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
@@ -28,7 +28,7 @@ const filter = (
   names: [name],
   async run(process) {
     const { given, rest } = parseOptions(process, optstring);
-    process.output.write(joined(change(linesOf(await textOf(process, rest)), given)));
+    process.output.write(joined(change(splitLines(await readInputs(process, rest)), given)));
     return 0;
   },
 });
@@ -38,7 +38,7 @@ const cat: Program = {
   async run(process) {
     const { rest } = parseOptions(process, "u");
     if (rest.length > 0) {
-      process.output.write(await textOf(process, rest));
+      process.output.write(await readInputs(process, rest));
     } else {
       for (;;) {
         const text = await process.unlessKilled(process.input.read());
@@ -116,11 +116,11 @@ const head: Program = {
     const { given, rest } = parseOptions({ args: withCount(process) }, "n:c:q");
     const count = Number(given.get("n") ?? 10);
     if (given.has("c")) {
-      process.output.write((await textOf(process, rest)).slice(0, Number(given.get("c"))));
+      process.output.write((await readInputs(process, rest)).slice(0, Number(given.get("c"))));
       return 0;
     }
     if (rest.length > 0 || count < 0) {
-      process.output.write(joined(linesOf(await textOf(process, rest)).slice(0, count)));
+      process.output.write(joined(splitLines(await readInputs(process, rest)).slice(0, count)));
       return 0;
     }
     // Don't wait for EOF, so that an endless writer is terminated too.
@@ -141,8 +141,8 @@ const tail: Program = {
   async run(process) {
     const { given, rest } = parseOptions({ args: withCount(process) }, "n:c:fFq");
     const count = given.get("n") ?? "10";
-    let text = await textOf(process, rest);
-    const lines = linesOf(text);
+    let text = await readInputs(process, rest);
+    const lines = splitLines(text);
     const from = count.startsWith("+")
       ? Number(count) - 1
       : Math.max(0, lines.length - Math.abs(Number(count)));
@@ -152,7 +152,7 @@ const tail: Program = {
     while (given.has("f") || given.has("F")) {
       await process.sleep(POLL_INTERVAL_MS);
       if (rest.length === 0) continue;
-      const now = await textOf(process, rest);
+      const now = await readInputs(process, rest);
       process.output.write(now.slice(text.length));
       text = now;
     }
@@ -221,7 +221,7 @@ async function search(
   { process, given, pattern, max, before, after, prefix }: Search,
   name: string,
 ): Promise<number> {
-  const file = name === "-" ? undefined : linesOf(await textOf(process, [name]));
+  const file = name === "-" ? undefined : splitLines(await readInputs(process, [name]));
   const isQuiet = given.has("q") || given.has("c") || given.has("l");
   const recent: string[] = [];
   let count = 0;
@@ -260,7 +260,7 @@ const wc: Program = {
   names: ["wc"],
   async run(process) {
     const { given, rest } = parseOptions(process, "lwc");
-    const text = await textOf(process, rest);
+    const text = await readInputs(process, rest);
     const counts = {
       l: text.split("\n").length - 1,
       w: text.match(/\S+/g)?.length ?? 0,
@@ -339,7 +339,7 @@ const tr: Program = {
       unescaped(text).replace(/(.)-(.)/g, (_, from: string, to: string) => range(from, to));
     const from = set(rest[0]);
     const to = set(rest[1]);
-    const text = await textOf(process, []);
+    const text = await readInputs(process, []);
     const change = (char: string) => {
       const at = from.indexOf(char);
       return at < 0 ? char : given.has("d") ? "" : (to[Math.min(at, to.length - 1)] ?? char);
@@ -418,7 +418,7 @@ const base64: Program = {
   names: ["base64"],
   async run(process) {
     const { given, rest } = parseOptions(process, "dDw:");
-    const text = await textOf(process, rest);
+    const text = await readInputs(process, rest);
     if (given.has("d") || given.has("D")) {
       process.output.write(Buffer.from(text, "base64").toString());
     } else {

@@ -10,11 +10,11 @@ type Builtin = (
   streams: Streams,
 ) => number | Promise<number>;
 
-const codeOf = (session: Session, text: string | undefined): number =>
+const parseExitCode = (session: Session, text: string | undefined): number =>
   text === undefined ? session.status : Number(text) & 255;
 
 /** Returns a signal's canonical name: "TERM" for "TERM", "SIGTERM" and "15". */
-function signalOf(text: string): string {
+function parseSignal(text: string): string {
   const name = text.toUpperCase().replace(/^SIG/, "");
   if (name === "0") return "EXIT";
   return Object.entries(SIGNALS).find(([, number]) => String(number) === name)?.[0] ?? name;
@@ -24,10 +24,10 @@ function signalOf(text: string): string {
 export const BUILTINS: Readonly<Record<string, Builtin>> = {
   ":": () => 0,
   exit: (session, [code]) => {
-    throw new ExitError(codeOf(session, code));
+    throw new ExitError(parseExitCode(session, code));
   },
   return: (session, [code]) => {
-    throw new JumpError("return", codeOf(session, code));
+    throw new JumpError("return", parseExitCode(session, code));
   },
   break: (_, [levels = "1"]) => {
     throw new JumpError("break", Number(levels));
@@ -103,7 +103,7 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
       }
     } else {
       for (const signal of signals) {
-        session.traps.set(signalOf(signal), command === "-" ? undefined : command);
+        session.traps.set(parseSignal(signal), command === "-" ? undefined : command);
       }
     }
     return 0;

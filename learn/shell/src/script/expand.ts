@@ -27,7 +27,7 @@ type Piece =
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {
   const result: string[] = [];
   for (const word of words) {
-    for (const field of fieldsOf(await piecesOf(word, values))) {
+    for (const field of splitFields(await expandToPieces(word, values))) {
       result.push(...expandGlob(field, values));
     }
   }
@@ -36,13 +36,13 @@ export async function expandAll(words: readonly Word[], values: Values): Promise
 
 /** Expands a word to a single string, as for an assignment or a redirection target. */
 export async function expandOne(word: Word, values: Values): Promise<string> {
-  const pieces = await piecesOf(word, values);
+  const pieces = await expandToPieces(word, values);
   return pieces.map((piece) => (piece === "break" ? " " : piece.text)).join("");
 }
 
 /** Expands a word to a pattern, as for `case`. */
 export async function expandPattern(word: Word, values: Values): Promise<string> {
-  const pieces = await piecesOf(word, values);
+  const pieces = await expandToPieces(word, values);
   return pieces
     .map((piece) => (piece === "break" ? " " : piece.quoted ? escaped(piece.text) : piece.text))
     .join("");
@@ -56,8 +56,8 @@ export function compileGlob(pattern: string, anchored = true): RegExp {
     if (token === "?") return "[\\s\\S]";
     if (token.length > 1) {
       return token.startsWith("[!")
-        ? `[^${classOf(token.slice(2, -1))}]`
-        : `[${classOf(token.slice(1, -1))}]`;
+        ? `[^${toCharacterClass(token.slice(2, -1))}]`
+        : `[${toCharacterClass(token.slice(1, -1))}]`;
     }
     return token.replace(/[^\w\s]/g, "\\$&");
   });
@@ -68,14 +68,14 @@ export function compileGlob(pattern: string, anchored = true): RegExp {
  * Converts the inside of a bracket expression. As in other shells, a reversed range such as "z-a"
  * matches nothing.
  */
-const classOf = (text: string): string =>
+const toCharacterClass = (text: string): string =>
   text
     .replace(/\\/g, "")
     .replace(/([\s\S])-([\s\S])/g, (range, from: string, to: string) => (from <= to ? range : ""));
 
 const escaped = (text: string): string => text.replace(/[\\*?[\]]/g, "\\$&");
 
-async function piecesOf(word: Word, values: Values): Promise<Piece[]> {
+async function expandToPieces(word: Word, values: Values): Promise<Piece[]> {
   const pieces: Piece[] = [];
   for (const part of word) {
     const isHome =
@@ -116,7 +116,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   const kind = operator.at(-1);
   // Quotes around the whole expansion also apply to the word after the operator.
   const alternative = quoted ? other.map((each) => ({ ...each, quoted })) : other;
-  if (kind === "+") return isSet ? piecesOf(alternative, values) : [];
+  if (kind === "+") return isSet ? expandToPieces(alternative, values) : [];
   if (isSet || kind === undefined) return known === undefined ? [] : value(known);
 
   if (kind === "?") {
@@ -125,7 +125,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
     );
   }
   if (kind === "=") values.set(part.name, await expandOne(other, values));
-  return piecesOf(alternative, values);
+  return expandToPieces(alternative, values);
 }
 
 /** Removes the shortest or longest prefix or suffix that matches a pattern. */
@@ -147,7 +147,7 @@ interface Field {
   hasPattern: boolean;
 }
 
-function fieldsOf(pieces: readonly Piece[]): Field[] {
+function splitFields(pieces: readonly Piece[]): Field[] {
   const fields: Field[] = [];
   let current: Field | undefined;
   const add = (text: string, quoted: boolean) => {

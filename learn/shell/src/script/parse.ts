@@ -273,7 +273,7 @@ class Parser {
       if (this.redirect(redirects)) continue;
       const word = this.reader.word();
       if (!word) break;
-      const assignment = words.length === 0 ? assignmentOf(word) : undefined;
+      const assignment = words.length === 0 ? parseAssignment(word) : undefined;
       if (assignment) {
         assignments.push(assignment);
       } else {
@@ -322,7 +322,7 @@ class Parser {
 /**
  * Parses a word of the form "NAME=value", which sets a variable if it precedes a command's name.
  */
-function assignmentOf([first, ...rest]: Word): [string, Word] | undefined {
+function parseAssignment([first, ...rest]: Word): [string, Word] | undefined {
   const name =
     first?.kind === "text" && !first.quoted ? ASSIGNMENT.exec(first.text)?.[1] : undefined;
   if (name === undefined || first?.kind !== "text") return undefined;

@@ -56,7 +56,7 @@ export class Shell implements Session, Values {
     this.name = name;
     this.args = args;
     this.parse = parse;
-    this.streams = streamsOf(process);
+    this.streams = pickStreams(process);
     this.traps = new Traps(process);
     this.variables = new Map(process.variables);
     this.exported = new Set(process.variables.keys());
@@ -244,7 +244,7 @@ export class Shell implements Session, Values {
     { isForeground = true, stop }: { isForeground?: boolean; stop?: AbortSignal } = {},
   ): Promise<number> {
     const { system, words, variables, dir } = this.process;
-    const process = new Process({ ...streamsOf(streams), system, words, variables, dir });
+    const process = new Process({ ...pickStreams(streams), system, words, variables, dir });
     const shell = new Shell(process, this, this.parse);
     for (const [name, value] of this.variables) shell.variables.set(name, value);
     for (const name of this.exported) shell.exported.add(name);
@@ -456,12 +456,12 @@ export class Shell implements Session, Values {
     for (const [variable, value] of more) variables.set(variable, value);
 
     if (isExec) {
-      Object.assign(this.process, { ...streamsOf(streams), words, variables });
+      Object.assign(this.process, { ...pickStreams(streams), words, variables });
       this.process.traps.clear();
       return program.run(this.process);
     }
 
-    const child = new Process({ ...streamsOf(streams), system, words, variables, dir });
+    const child = new Process({ ...pickStreams(streams), system, words, variables, dir });
     const code = await this.runChild(child, { isForeground: true }, () => program.run(child));
     if (code !== 0 && !child.signal.aborted) printHint();
     return code;
@@ -478,4 +478,4 @@ export class Shell implements Session, Values {
   }
 }
 
-const streamsOf = ({ input, output, errors }: Streams): Streams => ({ input, output, errors });
+const pickStreams = ({ input, output, errors }: Streams): Streams => ({ input, output, errors });

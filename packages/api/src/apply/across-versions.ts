@@ -74,7 +74,7 @@ export async function trackAcrossVersions(
   const old = stored && withAtomicOwners(def.versions, stored);
   Object.assign(obj.metadata, withAtomicOwners(def.versions, obj).metadata);
   try {
-    const before = await inVersionsOf(
+    const before = await convertToManagerVersions(
       def,
       managersGiven(obj, old, write.subresource),
       old && withoutManagers(old),
@@ -99,7 +99,7 @@ export async function applyAcrossVersions(
 ): Promise<Decoded> {
   const reconciled = withAtomicOwners(def.versions, live);
   const draft = await runWithPauses(startApply(def, reconciled, request), pause);
-  const before = await inVersionsOf(def, draft.others, draft.stored);
+  const before = await convertToManagerVersions(def, draft.others, draft.stored);
   const merged = await wrapError("failed to prune fields", pruned(def.versions, draft, pause));
   const changes = await changesSince(def, before, merged, request.subresource, pause);
   return runWithPauses(finishApply(draft, merged, changes), pause);
@@ -109,7 +109,7 @@ export async function applyAcrossVersions(
  * Converts the object into each other version that one of the managers used. Without an object,
  * each version gets an empty one.
  */
-async function inVersionsOf(
+async function convertToManagerVersions(
   { group, version, versions }: ResourceDefinition,
   managers: readonly ManagerEntry[],
   obj: KubeObject | undefined,

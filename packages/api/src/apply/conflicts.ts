@@ -24,7 +24,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
         chars += managerName.length + text.length;
         paths.push(text);
       });
-      return { managerName, key: keyOf(entry), paths };
+      return { managerName, key: getSortKey(entry), paths };
     })
     .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -48,7 +48,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
 }
 
 /** Upstream sorts managers by this string. */
-function keyOf({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
+function getSortKey({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
   return JSON.stringify({
     manager,
     operation,

@@ -17,7 +17,7 @@ const sets = fc.letrec<{ node: FieldSet; set: FieldSet }>((tie) => ({
   set: fc.dictionary(fc.constantFrom("f:a", "f:b", "f:c"), tie("node"), { minKeys: 1, maxKeys: 3 }),
 })).set;
 
-function pathsOf(set: FieldSet): Set<string> {
+function collectPaths(set: FieldSet): Set<string> {
   const paths = new Set<string>();
   eachPath(set, (path) => paths.add(path.join("/")));
   return paths;
@@ -26,15 +26,15 @@ function pathsOf(set: FieldSet): Set<string> {
 test("sets of fields behave like sets of paths", () => {
   fc.assert(
     fc.property(sets, sets, (a, b) => {
-      const left = pathsOf(a);
-      const right = pathsOf(b);
-      assert.deepEqual(pathsOf(union(a, b)), new Set([...left, ...right]));
+      const left = collectPaths(a);
+      const right = collectPaths(b);
+      assert.deepEqual(collectPaths(union(a, b)), new Set([...left, ...right]));
       assert.deepEqual(
-        pathsOf(difference(a, b)),
+        collectPaths(difference(a, b)),
         new Set([...left].filter((path) => !right.has(path))),
       );
       assert.deepEqual(
-        pathsOf(intersection(a, b)),
+        collectPaths(intersection(a, b)),
         new Set([...left].filter((path) => right.has(path))),
       );
       for (const path of left) assert.ok(hasPath(a, path.split("/")));

@@ -179,7 +179,7 @@ export function* finishApply(
   const changes = changesWithin(def, request.subresource, { ...compared, added });
   yield;
 
-  const conflicts = inEachVersion(def, conflictsOf, others, changes, otherVersions);
+  const conflicts = inEachVersion(def, findConflicts, others, changes, otherVersions);
   yield;
   if (conflicts.length > 0 && !request.force) {
     const allowed =
@@ -340,7 +340,7 @@ function inEachVersion<T>(
   return all.flatMap(([apiVersion, changed]) => process(managersIn(apiVersion), changed));
 }
 
-function conflictsOf(
+function findConflicts(
   others: readonly ManagerEntry[],
   { added, modified }: Comparison,
 ): FieldConflict[] {

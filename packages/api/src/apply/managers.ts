@@ -32,7 +32,7 @@ export function listManagers(obj: KubeObject | undefined): ManagerEntry[] {
       (entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)),
     );
   }
-  const last = new Set(new Map(entries.map((entry) => [identityOf(entry), entry])).values());
+  const last = new Set(new Map(entries.map((entry) => [getManagerKey(entry), entry])).values());
   return entries.filter((entry) => last.has(entry));
 }
 
@@ -40,7 +40,7 @@ export function listManagers(obj: KubeObject | undefined): ManagerEntry[] {
 const MAX_PAIRWISE = 16;
 
 /** Returns a key that is equal for two entries if `isSame` holds for them. */
-const identityOf = ({ manager, operation, apiVersion, subresource = "" }: ManagerId): string =>
+const getManagerKey = ({ manager, operation, apiVersion, subresource = "" }: ManagerId): string =>
   JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 
 /** Returns whether an entry that a client sent is well formed. */

@@ -38,7 +38,7 @@ export function readConfiguration(
   const problems = findProblems(kindShape(def), tree);
   if (problems.length > 0) {
     throw errorWithoutReason(
-      `failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`,
+      `failed to create typed patch object (${describeObject(def, tree)}): ${problemText(problems)}`,
     );
   }
 
@@ -62,14 +62,14 @@ export function readConfiguration(
 export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
   const problems = findProblems(kindShape(def), live, true);
   if (problems.length === 0) return;
-  const object = nameOf(def, live as never);
+  const object = describeObject(def, live as never);
   const first = `failed to create manager for existing fields: failed to convert new object (${object}) to smd typed`;
   throw errorWithoutReason(
     `${isFirst ? first : `failed to create typed live object (${object})`}: ${problemText(problems)}`,
   );
 }
 
-function nameOf(
+function describeObject(
   { group, version, kind }: ResourceDefinition,
   { metadata }: Record<string, unknown>,
 ): string {
@@ -83,7 +83,7 @@ export function notConvertible(
   configuration: KubeObject,
   problem: string,
 ): ApiError {
-  const object = nameOf(def, configuration as never);
+  const object = describeObject(def, configuration as never);
   return errorWithoutReason(
     `failed to convert new object (${object}) to proper version: ${unconvertible(def, problem)}`,
   );

@@ -13,7 +13,7 @@ const SCALE_VERSION = "autoscaling/v1";
 const IN_SCALE = ["spec", "replicas"];
 
 const elements = (path: readonly string[]): string[] => path.map((name) => `f:${name}`);
-const setOf = (path: readonly string[]): FieldSet =>
+const toFieldSet = (path: readonly string[]): FieldSet =>
   elements(path).reduceRight<FieldSet>((below, element) => ({ [element]: below }), {});
 
 /** Returns the replicas path in the manager's version, if the manager owns it. */
@@ -32,7 +32,7 @@ export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): 
   const entries = owners.map((owner) => ({
     ...owner,
     apiVersion: SCALE_VERSION,
-    fieldsV1: setOf(IN_SCALE),
+    fieldsV1: toFieldSet(IN_SCALE),
   }));
   writeManagers(scale, entries);
   return scale;
@@ -59,7 +59,7 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
       owners.splice(at, 1);
       return [entry];
     }
-    const fieldsV1 = difference(entry.fieldsV1, setOf(owned));
+    const fieldsV1 = difference(entry.fieldsV1, toFieldSet(owned));
     return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
   });
 
@@ -67,7 +67,7 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
   const moved = owners.map(({ time: _, ...owner }) => ({
     ...owner,
     apiVersion,
-    fieldsV1: setOf(path),
+    fieldsV1: toFieldSet(path),
   }));
   writeManagers(object, [...kept, ...moved]);
   def.scale!.set(object, changed);

@@ -37,7 +37,7 @@ export function getColumns(
   const tableColumns = [nameColumn<KubeObject>()];
   for (const column of columns && columns.length > 0 ? columns : [AGE]) {
     try {
-      tableColumns.push(columnOf(column));
+      tableColumns.push(compileColumn(column));
     } catch {
       // The parser of JSONPath throws plain errors for all malformed paths.
       break;
@@ -47,7 +47,7 @@ export function getColumns(
 }
 
 /** @throws Error if the path fails to parse */
-function columnOf({
+function compileColumn({
   name,
   type,
   jsonPath,
@@ -58,14 +58,14 @@ function columnOf({
   const path = parseJsonPath(jsonPath);
   const text = description || `Custom resource definition column (in JSONPath format): ${jsonPath}`;
   const column = { name, type: type as Column["type"], format, description: text, priority };
-  return { ...column, cell: (obj, nowMs) => cellOf(path(obj), type, nowMs) };
+  return { ...column, cell: (obj, nowMs) => toCell(path(obj), type, nowMs) };
 }
 
 /**
  * Returns the cell for the values at a column's path. As in upstream, it shows only the first
  * value.
  */
-function cellOf(found: readonly unknown[], type: string, nowMs: number): Cell {
+function toCell(found: readonly unknown[], type: string, nowMs: number): Cell {
   const [value] = found;
   if (value === undefined) return null;
   switch (type) {
@@ -82,7 +82,7 @@ function cellOf(found: readonly unknown[], type: string, nowMs: number): Cell {
     case "date":
       return typeof value === "string" ? ageText(value, nowMs) : null;
     default:
-      return value === null ? "<no value>" : textOf(value);
+      return value === null ? "<no value>" : formatValue(value);
   }
 }
 
@@ -92,5 +92,5 @@ function ageText(value: string, nowMs: number): string {
   return Number.isNaN(timeMs) ? "<invalid>" : humanDuration(nowMs - timeMs);
 }
 
-const textOf = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   typeof value === "string" ? value : jsonText(deeplySorted(value));

@@ -296,7 +296,7 @@ test("list and map types must fit the schemas of the items", () => {
 });
 
 /** Generates schemas with every keyword, valid or not. `inner` generates their subschemas. */
-const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
+const generateSchemas = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
     {
       type: fc.constantFrom(
@@ -333,7 +333,9 @@ const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
     },
     { requiredKeys: [], noNullPrototype: true },
   );
-const anySchema = schemasOf(schemasOf(schemasOf(fc.constant({ type: "string" }))));
+const anySchema = generateSchemas(
+  generateSchemas(generateSchemas(fc.constant({ type: "string" }))),
+);
 
 test("no schema or object causes an unexpected error, and pruning and defaulting are idempotent", () => {
   fc.assert(

@@ -148,9 +148,9 @@ function customDefinition(
     table: getColumns(version.additionalPrinterColumns as Parameters<typeof getColumns>[0]),
     defaults: (obj) => defaultObject(lazy.schema, obj),
     ...(version.deprecated
-      ? { deprecation: version.deprecationWarning || deprecationOf(crd, version.name) }
+      ? { deprecation: version.deprecationWarning || formatDeprecationWarning(crd, version.name) }
       : {}),
-    strategy: strategyOf(lazy, hasStatus),
+    strategy: createStrategy(lazy, hasStatus),
     selectableFields: selectableFields(version),
   });
 
@@ -158,7 +158,7 @@ function customDefinition(
     ...definition,
     schema: `${spec.group}/${version.name}.${names.kind}`,
     listKind: names.listKind ?? `${names.kind}List`,
-    versions: versionsOf(crd, schemas, webhook),
+    versions: createKindVersions(crd, schemas, webhook),
     custom: {
       crd,
       conform: (tree, applied) => pruneObject(lazy.schema, tree, applied),
@@ -177,7 +177,7 @@ function customDefinition(
  * only changes the apiVersion. It removes no fields, so an object that is converted there and back
  * stays the same.
  */
-function versionsOf(
+function createKindVersions(
   crd: CustomResourceDefinition,
   schemas: ReadonlyMap<string, LazySchema>,
   webhook: Convert | undefined,
@@ -198,7 +198,7 @@ function versionsOf(
  * Returns the warning about a deprecated version. It recommends the newest served version that
  * isn't deprecated.
  */
-function deprecationOf({ spec }: CustomResourceDefinition, deprecated: string): string {
+function formatDeprecationWarning({ spec }: CustomResourceDefinition, deprecated: string): string {
   const { group, names, versions } = spec;
   const newer = versions.filter(
     ({ name, served, deprecated: too }) => served && !too && compareVersions(name, deprecated) < 0,
@@ -296,7 +296,7 @@ const BLOCKS_RULES = new Set<FieldErrorType>([
 const RULES_SKIPPED =
   "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
 
-function strategyOf(lazy: LazySchema, hasStatus: boolean): Strategy<KubeObject> {
+function createStrategy(lazy: LazySchema, hasStatus: boolean): Strategy<KubeObject> {
   return {
     tracksGeneration: true,
     allowUnconditionalUpdate: false,

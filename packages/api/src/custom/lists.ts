@@ -43,7 +43,7 @@ function uniqueItems(
   const seen = new Set<string>();
   const reported = new Set<string>();
   for (const [index, item] of items.entries()) {
-    const identity = listType === "set" ? item : keysOf(item, mapKeys);
+    const identity = listType === "set" ? item : pickKeys(item, mapKeys);
     const text = canonical(identity);
     if (seen.has(text) && !reported.has(text)) {
       reported.add(text);
@@ -53,7 +53,7 @@ function uniqueItems(
   }
 }
 
-function keysOf(item: unknown, keys: readonly string[]): Record<string, unknown> {
+function pickKeys(item: unknown, keys: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(
     keys.flatMap((key) => (isObject(item) && item[key] !== undefined ? [[key, item[key]]] : [])),
   );

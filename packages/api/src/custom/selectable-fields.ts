@@ -68,10 +68,10 @@ export function selectableFields({
   return Object.fromEntries(
     selectableFields.map(({ jsonPath }) => {
       const names = jsonPath.split(".").slice(1);
-      return [names.join("."), (obj: KubeObject) => textOf(readPath(obj, names))];
+      return [names.join("."), (obj: KubeObject) => toFieldValue(readPath(obj, names))];
     }),
   );
 }
 
-const textOf = (value: unknown): string =>
+const toFieldValue = (value: unknown): string =>
   value === undefined || value === null || isObject(value) ? "" : String(value);

@@ -30,7 +30,7 @@ export function customShape(schema: Structural, root = true): Shape {
     atomic,
     named: (name) => properties.has(name) || (name === "metadata" && (root || schema.embedded)),
     member(name) {
-      if (!members.has(name)) members.set(name, memberShapeOf(schema, name, root));
+      if (!members.has(name)) members.set(name, getMemberShape(schema, name, root));
       return members.get(name);
     },
   };
@@ -56,7 +56,7 @@ function listShape({ items, listType, mapKeys }: Structural): Shape {
 
 const TYPE_META: Shape = { kind: "scalar", type: "string" };
 
-function memberShapeOf(schema: Structural, name: string, root: boolean): Shape | undefined {
+function getMemberShape(schema: Structural, name: string, root: boolean): Shape | undefined {
   if (root || schema.embedded) {
     if (name === "metadata") return metadataShape();
     if (name === "apiVersion" || name === "kind") return TYPE_META;

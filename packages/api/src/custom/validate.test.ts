@@ -6,7 +6,7 @@ import { buildStructural, type JsonSchema } from "./structural.ts";
 import { texts } from "./testing/crd.ts";
 import { validateValue } from "./validate.ts";
 
-function errorsOf(schema: JsonSchema, value: unknown): string[] {
+function collectErrors(schema: JsonSchema, value: unknown): string[] {
   const errors = new FieldErrors();
   validateValue(schema, value, "spec", errors);
   return texts(errors);
@@ -203,13 +203,13 @@ test("errors about values have kube-openapi's messages", () => {
     ],
     [{ "x-kubernetes-int-or-string": true }, "50%"],
   ] as [JsonSchema, unknown, ...string[]][]) {
-    assert.deepEqual(errorsOf(schema, value), expected, JSON.stringify([schema, value]));
+    assert.deepEqual(collectErrors(schema, value), expected, JSON.stringify([schema, value]));
   }
 });
 
 test("hostile patterns and deeply nested objects are checked quickly", () => {
   assert.equal(
-    errorsOf({ type: "string", pattern: "^(a+)+$" }, `${"a".repeat(50_000)}!`).length,
+    collectErrors({ type: "string", pattern: "^(a+)+$" }, `${"a".repeat(50_000)}!`).length,
     1,
   );
   let deep: unknown = {};

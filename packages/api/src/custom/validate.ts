@@ -136,7 +136,7 @@ function validateNode(
   if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) {
     validateType(schema, format, value, path, errors);
   }
-  run.score += SCORES[typeOf(value)]!;
+  run.score += SCORES[getJsonType(value)]!;
   if (type || format) run.score += errors.list.length === errorsBefore ? 2 : 1;
   if (format && typeof value === "string") run.score++;
   if (value !== null) validateLogic(schema, value, path, run);
@@ -154,7 +154,7 @@ function validateNode(
   }
 }
 
-function typeOf(value: unknown): string {
+function getJsonType(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "array";
   if (typeof value === "number") {
@@ -174,7 +174,7 @@ function validateType(
   path: string,
   errors: FieldErrors,
 ): void {
-  const type = typeOf(value);
+  const type = getJsonType(value);
   const allowedTypes: string[] = schema["x-kubernetes-int-or-string"]
     ? ["integer", "string"]
     : schema["type"]
@@ -256,7 +256,7 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
   };
   // A bound that doesn't fit the type, such as 1.5 for an integer, rejects every value.
   const limit = (what: string, given: Int64 | undefined) =>
-    given === undefined || !fits(what, given) ? given : limitOf(given, value);
+    given === undefined || !fits(what, given) ? given : normalizeLimit(given, value);
 
   fits("Checked", value);
   const multipleOf = limit("MultipleOf", schema["multipleOf"]);
@@ -302,7 +302,7 @@ function validateMultiple(
  * Returns a bound as upstream compares it: bounds are floats, but are truncated when the value is
  * an integer.
  */
-function limitOf(limit: Int64, value: Int64): Int64 {
+function normalizeLimit(limit: Int64, value: Int64): Int64 {
   if (typeof value === "number" && !Number.isInteger(value)) return Number(limit);
   const integer = Math.trunc(Number(limit));
   return Math.abs(integer) <= 2 ** 63 ? normalizeInt64(BigInt(integer)) : integer;

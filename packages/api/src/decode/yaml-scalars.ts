@@ -33,7 +33,7 @@ export function plainScalar(text: string): YamlScalar {
   if (text.charAt(0) > "9") return text;
   if (DECIMAL.test(text)) return Number(text);
   const number = INTEGER.test(text)
-    ? integerOf(text)
+    ? parseInteger(text)
     : FLOAT.test(text)
       ? Number(text.replaceAll("_", ""))
       : Number.NaN;
@@ -41,7 +41,7 @@ export function plainScalar(text: string): YamlScalar {
   return typeof number === "bigint" || Number.isFinite(number) ? number : text;
 }
 
-function integerOf(text: string): number | bigint {
+function parseInteger(text: string): number | bigint {
   const digits = text.replace(/[-+_]/g, "").replace(/^0(?=[0-7]+$)/, "0o");
   const isNegative = text.startsWith("-");
   const approximate = isNegative ? 0 - Number(digits) : Number(digits);

@@ -166,7 +166,7 @@ export class YamlTree {
       if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS) {
         this.duplicates.push({
           key,
-          position: Math.max(positionOf(valueEvent), positionOf(keyEvent)),
+          position: Math.max(getPosition(valueEvent), getPosition(keyEvent)),
         });
       }
       setMember(map, name, value);
@@ -197,7 +197,7 @@ export class YamlTree {
   }
 }
 
-function positionOf(event: Event): number {
+function getPosition(event: Event): number {
   // The value of a block scalar begins on the line after its header.
   if (event.type === EVENT_ID.SCALAR) {
     return event.style >= SCALAR_STYLE.LITERAL_BLOCK ? event.valueStart - 1 : event.valueStart;

@@ -45,7 +45,7 @@ export const internalDifference = (type: string, before: object, after: object):
 const indented = (value: unknown): string => escapedAsInGo(JSON.stringify(value, null, 1));
 
 function struct(type: StructType, value: Record<string, unknown>): Record<string, unknown> {
-  const layout = layoutOf(type);
+  const layout = getLayout(type);
   if (layout === undefined) return inGoOrder(type, value);
   const result: Record<string, unknown> = {};
   for (const { name, field, pointer } of layout) {
@@ -56,13 +56,13 @@ function struct(type: StructType, value: Record<string, unknown>): Record<string
         struct(getStruct(field.ref!), (member ?? {}) as Record<string, unknown>),
       );
     } else {
-      result[name] = memberOf(type, field, pointer, member, value);
+      result[name] = convertMember(type, field, pointer, member, value);
     }
   }
   return result;
 }
 
-function memberOf(
+function convertMember(
   type: StructType,
   field: Field,
   pointer: boolean,
@@ -127,7 +127,7 @@ function podSecurityContext({
   };
 }
 
-function layoutOf(type: StructType): readonly Member[] | undefined {
+function getLayout(type: StructType): readonly Member[] | undefined {
   const known = layouts.get(type);
   if (known) return known;
   texts ??= new Map(

@@ -36,7 +36,7 @@ function step(node: Node, values: unknown[], options: FindOptions): unknown[] {
     case "field":
       return field(node.name, values, options);
     case "wildcard":
-      return values.flatMap(childrenOf);
+      return values.flatMap(listChildren);
     case "recursive":
       return values.flatMap(descendants);
     case "slice":
@@ -58,11 +58,11 @@ function field(name: string, values: unknown[], { strict }: FindOptions): unknow
   return found;
 }
 
-const childrenOf = (value: unknown): unknown[] =>
+const listChildren = (value: unknown): unknown[] =>
   Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
 
 function descendants(value: unknown): unknown[] {
-  const children = childrenOf(value);
+  const children = listChildren(value);
   return children.length === 0 ? [] : [value, ...children.flatMap(descendants)];
 }
 

@@ -41,7 +41,7 @@ const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
   fields: fc.constant({ "f:a": {} }),
 };
 
-function scalarOf(field: Field, depth: number): fc.Arbitrary<unknown> {
+function createScalarArbitrary(field: Field, depth: number): fc.Arbitrary<unknown> {
   if (field.scalar === "string") {
     const values =
       field.alias === undefined ? [] : enumValues(field.alias).filter((value) => value !== "");
@@ -54,19 +54,19 @@ function scalarOf(field: Field, depth: number): fc.Arbitrary<unknown> {
   return fc.oneof(schema, fc.array(item, { minLength: 1, maxLength: 2 }));
 }
 
-function elementOf(field: Field, depth: number): fc.Arbitrary<unknown> {
+function createElementArbitrary(field: Field, depth: number): fc.Arbitrary<unknown> {
   return field.ref !== undefined
     ? structArbitrary(getStruct(field.ref), depth + 1)
-    : scalarOf(field, depth);
+    : createScalarArbitrary(field, depth);
 }
 
-function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
-  if (field.container === "one") return elementOf(field, depth);
-  const list = fc.array(elementOf(field, depth), { minLength: 1, maxLength: 2 });
+function createMemberArbitrary(field: Field, depth: number): fc.Arbitrary<unknown> {
+  if (field.container === "one") return createElementArbitrary(field, depth);
+  const list = fc.array(createElementArbitrary(field, depth), { minLength: 1, maxLength: 2 });
   if (field.container === "list") return list;
   const key = fc.constantFrom("k", "example.com/k", "__proto__");
   return fc
-    .array(fc.tuple(key, field.container === "map" ? elementOf(field, depth) : list), {
+    .array(fc.tuple(key, field.container === "map" ? createElementArbitrary(field, depth) : list), {
       minLength: 1,
       maxLength: 2,
     })
@@ -99,7 +99,7 @@ function structArbitrary(type: StructType, depth: number): fc.Arbitrary<Record<s
   return fc.record(model).chain((chosen) => {
     const fields = Object.values(chosen).filter((field): field is Field => field !== undefined);
     return fc.record(
-      Object.fromEntries(fields.map((field) => [field.json, memberOf(field, depth)])),
+      Object.fromEntries(fields.map((field) => [field.json, createMemberArbitrary(field, depth)])),
     );
   });
 }

@@ -20,12 +20,15 @@ import { eventsV1 } from "./events/event.ts";
 /** Returns the definition with its `versions`, if its kind has two. */
 export function withVersions(def: ResourceDefinition): ResourceDefinition {
   if (AUTOSCALERS.includes(def)) {
-    return { ...def, versions: { find: finderOf(AUTOSCALERS), convert: convertAutoscaler } };
+    return {
+      ...def,
+      versions: { find: createVersionFinder(AUTOSCALERS), convert: convertAutoscaler },
+    };
   }
   // Upstream doesn't convert between groups here. So a write through one group of events removes
   // the managers of the other.
   if (def === events || def === eventsV1) {
-    return { ...def, versions: { find: finderOf([def]), convert: (obj) => obj } };
+    return { ...def, versions: { find: createVersionFinder([def]), convert: (obj) => obj } };
   }
   return def;
 }
@@ -35,7 +38,7 @@ const AUTOSCALERS: readonly ResourceDefinition[] = [
   horizontalPodAutoscalersV1,
 ];
 
-function finderOf(definitions: readonly ResourceDefinition[]): KindVersions["find"] {
+function createVersionFinder(definitions: readonly ResourceDefinition[]): KindVersions["find"] {
   return (apiVersion) => {
     const def = definitions.find(
       ({ group, version }) => groupVersion(group, version) === apiVersion,

@@ -5,7 +5,7 @@ import { builtinDefinitions } from "../definitions.ts";
 import { getApiVersion, type ResourceType } from "../resource-type.ts";
 import * as handles from "./types.ts";
 
-const nameOf = (type: ResourceType<unknown>) =>
+const describeType = (type: ResourceType<unknown>) =>
   `${getApiVersion(type)} ${type.resource} ${type.kind} ${type.namespaced}`;
 
 /**
@@ -22,11 +22,11 @@ function isStored({ group, version, resource, storage, verbs }: ResourceDefiniti
 
 test("every kind has a handle, which knows whether its objects are stored", () => {
   const named = (Object.values(handles) as ResourceType[]).map(
-    (type) => `${nameOf(type)} ${type.stored !== false}`,
+    (type) => `${describeType(type)} ${type.stored !== false}`,
   );
   const defined = builtinDefinitions().all();
   assert.deepEqual(
     named.sort(),
-    defined.map((definition) => `${nameOf(definition)} ${isStored(definition)}`).sort(),
+    defined.map((definition) => `${describeType(definition)} ${isStored(definition)}`).sort(),
   );
 });

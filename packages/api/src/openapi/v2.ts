@@ -18,7 +18,7 @@ const PREFIX_V2 = "#/definitions/";
 export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<SwaggerDocument> {
   const components = new Components(await loadDescriptions());
   const paths: Record<string, Json> = {};
-  for (const def of kinds) Object.assign(paths, pathsOf(def, components.of(def)));
+  for (const def of kinds) Object.assign(paths, buildPaths(def, components.of(def)));
   const forV2 = (name: string, schema: Json) =>
     schemaToV2(components.custom.has(name) ? rootForV2(schema) : schema);
   const schemas = Object.fromEntries(
@@ -32,7 +32,7 @@ export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<S
   };
 }
 
-function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
+function buildPaths(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   const paths: Record<string, Json> = {};
   const referV2: Refer = (type) => schemaToV2(refer(type));
 
@@ -52,7 +52,7 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
       schemes: ["https"],
       tags: [getTag(def)],
       operationId: operation.id,
-      parameters: parametersOf(operation, referV2),
+      parameters: buildParameters(operation, referV2),
       responses: responses(operation, referV2),
       "x-kubernetes-action": operation.action,
       "x-kubernetes-group-version-kind": operation.gvk,
@@ -62,7 +62,7 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   return paths;
 }
 
-function parametersOf({ body, method, query }: Operation, refer: Refer): Json[] {
+function buildParameters({ body, method, query }: Operation, refer: Refer): Json[] {
   const inQuery = query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
   if (!body) return inQuery;
   return [

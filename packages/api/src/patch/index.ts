@@ -69,7 +69,9 @@ export function applyPatch(
   return decodeTree(def, result, patch.fieldValidation, {
     sorted: patch.type === "merge",
     problems:
-      (patch.fieldValidation ?? "Ignore") === "Ignore" ? [] : problemsOf(text, patch.type, parsed),
+      (patch.fieldValidation ?? "Ignore") === "Ignore"
+        ? []
+        : listFieldProblems(text, patch.type, parsed),
     converted: patch.type === "strategic",
     reject: (problem) =>
       invalidPatch(shownInError(def, live, patch.type, text), formatProblem(patch.type, problem)),
@@ -142,7 +144,7 @@ const OPERATION_FIELDS: ReadonlySet<string> = new Set(["op", "path", "from", "va
 /**
  * Returns the messages for a patch's duplicate fields, and for unknown fields in its operations.
  */
-function problemsOf(text: string, type: PatchType, parsed: unknown): string[] {
+function listFieldProblems(text: string, type: PatchType, parsed: unknown): string[] {
   if (type !== "json") return duplicateMembers(text).map((path) => `duplicate field "${path}"`);
   const operations = Array.isArray(parsed) ? parsed : [];
   const unknown = operations.flatMap((operation, index) =>

@@ -88,7 +88,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
       const target =
         find(doc, path) ??
         raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
-      if (Array.isArray(target.parent) && indexOf(target) === undefined) {
+      if (Array.isArray(target.parent) && resolveListIndex(target) === undefined) {
         throw missing(`replace operation does not apply: doc is missing key: ${path}`);
       }
       return set(target, value);
@@ -116,7 +116,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
       let taken: unknown = get(target, `error in ${op} for path: '${from}'`) ?? null;
       if (op === "copy") {
-        taken = copyOf(taken, cost);
+        taken = copyValue(taken, cost);
       } else {
         remove(target, cost, `error in move for path: '${target.key}'`);
       }
@@ -141,7 +141,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
 const testTarget = (doc: unknown, path: string): PointerTarget =>
   find(doc, path) ?? raise(missing(`test operation does not apply: is missing path: ${path}`));
 
-function copyOf(value: unknown, cost: Cost): unknown {
+function copyValue(value: unknown, cost: Cost): unknown {
   const text = JSON.stringify(value);
   cost.copiedBytes += text.length;
   if (cost.copiedBytes > MAX_COPIED_BYTES) {
@@ -205,7 +205,7 @@ const isContainer = (value: unknown): value is PointerTarget["parent"] =>
  * Returns the index in a list, or undefined if there is no such item. As in upstream's library,
  * "-1" is the last item.
  */
-function indexOf(
+function resolveListIndex(
   { parent, key }: PointerTarget,
   length = (parent as unknown[]).length,
 ): number | undefined {
@@ -217,7 +217,7 @@ function indexOf(
 function valueAt(target: PointerTarget): unknown {
   const { parent, key } = target;
   if (!Array.isArray(parent)) return Object.hasOwn(parent, key) ? parent[key] : undefined;
-  const index = indexOf(target);
+  const index = resolveListIndex(target);
   return index === undefined ? undefined : parent[index];
 }
 
@@ -226,7 +226,7 @@ function valueAt(target: PointerTarget): unknown {
  * @throws JsonPatchError if an array has no such index
  */
 function get(target: PointerTarget, context: string): unknown {
-  if (Array.isArray(target.parent) && indexOf(target) === undefined) {
+  if (Array.isArray(target.parent) && resolveListIndex(target) === undefined) {
     throw noSuchIndex(context, target.key);
   }
   return valueAt(target);
@@ -234,7 +234,7 @@ function get(target: PointerTarget, context: string): unknown {
 
 function set(target: PointerTarget, value: unknown): void {
   if (Array.isArray(target.parent)) {
-    target.parent[indexOf(target)!] = value;
+    target.parent[resolveListIndex(target)!] = value;
   } else {
     setMember(target.parent, target.key, value);
   }
@@ -251,7 +251,7 @@ function add(
   const target = find(doc, path) ?? raise(missing(missingPathMessage));
   const { parent, key } = target;
   if (!Array.isArray(parent)) return set(target, value);
-  const index = key === "-" ? parent.length : indexOf(target, parent.length + 1);
+  const index = key === "-" ? parent.length : resolveListIndex(target, parent.length + 1);
   if (index === undefined) throw noSuchIndex(context, key);
   countShift(cost, parent.length - index);
   parent.splice(index, 0, value);
@@ -260,7 +260,7 @@ function add(
 function remove(target: PointerTarget, cost: Cost, context: string): void {
   const { parent, key } = target;
   if (Array.isArray(parent)) {
-    const index = indexOf(target) ?? raise(noSuchIndex(context, key));
+    const index = resolveListIndex(target) ?? raise(noSuchIndex(context, key));
     countShift(cost, parent.length - index);
     parent.splice(index, 1);
   } else if (Object.hasOwn(parent, key)) {

@@ -59,7 +59,7 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
     if (name !== undefined && patch[name] === undefined && Array.isArray(result[name])) {
       result[name] = inOrder(
         result[name],
-        orderOf(patch[key]),
+        parseOrder(patch[key]),
         result[name],
         type?.fields.get(name)?.patchMergeKey,
       );
@@ -148,7 +148,7 @@ function asShown({ ref }: Field, item: unknown): unknown {
   return copy;
 }
 
-const goTypeOf = (value: unknown) =>
+const getGoTypeName = (value: unknown) =>
   Array.isArray(value) ? "list" : value === null ? "null" : typeof value;
 
 function mergeList(
@@ -158,7 +158,7 @@ function mergeList(
   order: unknown,
   cost: Cost,
 ): unknown[] {
-  if (new Set([...live, ...patch].map(goTypeOf)).size > 1) {
+  if (new Set([...live, ...patch].map(getGoTypeName)).size > 1) {
     throw errorWithoutReason(
       `list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`,
     );
@@ -167,7 +167,7 @@ function mergeList(
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
     const different = [
-      ...new Map([...live, ...patch].map((item) => [idOf(item, undefined), item])).values(),
+      ...new Map([...live, ...patch].map((item) => [getItemId(item, undefined), item])).values(),
     ];
     return inOrder(different, checkedOrder(patch, order, undefined), live, undefined);
   }
@@ -186,15 +186,15 @@ function mergeList(
 
   // Items are deleted first, wherever the patch names them.
   const deleted = new Set(
-    items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)),
+    items.filter((item) => item[DIRECTIVE] === "delete").map((item) => getItemId(item, mergeKey)),
   );
   const named = items.filter((item) => item[DIRECTIVE] !== "delete");
-  const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
+  const result = (live as Obj[]).filter((item) => !deleted.has(getItemId(item, mergeKey)));
 
   const indexes = firstIndexes(result, mergeKey);
   const merged = new Set<number>();
   for (const item of named) {
-    const id = idOf(item, mergeKey);
+    const id = getItemId(item, mergeKey);
     const at = indexes.get(id) ?? result.length;
     indexes.set(id, at);
     if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
@@ -217,7 +217,7 @@ const withoutKey = (item: Obj, mergeKey: string) =>
  * Returns a list item's identity. A patch may set the merge key to null, which the merged item
  * doesn't have.
  */
-function idOf(item: unknown, mergeKey: string | undefined): string {
+function getItemId(item: unknown, mergeKey: string | undefined): string {
   const id = mergeKey !== undefined && isObject(item) ? (item[mergeKey] ?? null) : item;
   return typeof id === "string" ? `"${id}` : jsonText(id);
 }
@@ -228,20 +228,20 @@ function idOf(item: unknown, mergeKey: string | undefined): string {
  */
 function firstIndexes(list: readonly unknown[], mergeKey: string | undefined): Map<string, number> {
   const indexes = new Map<string, number>();
-  for (let at = list.length - 1; at >= 0; at--) indexes.set(idOf(list[at], mergeKey), at);
+  for (let at = list.length - 1; at >= 0; at--) indexes.set(getItemId(list[at], mergeKey), at);
   return indexes;
 }
 
 /** Returns a function that finds the index of an item in the list, or -1. */
-function finderOf(
+function createIndexFinder(
   list: readonly unknown[],
   mergeKey: string | undefined,
 ): (item: unknown) => number {
   const indexes = firstIndexes(list, mergeKey);
-  return (item) => indexes.get(idOf(item, mergeKey)) ?? -1;
+  return (item) => indexes.get(getItemId(item, mergeKey)) ?? -1;
 }
 
-function orderOf(order: unknown): unknown[] {
+function parseOrder(order: unknown): unknown[] {
   if (!Array.isArray(order)) throw apiError("BadRequest", `the value of ${ORDER} must be a list`);
   return order;
 }
@@ -256,9 +256,9 @@ function checkedOrder(
   mergeKey: string | undefined,
 ): readonly unknown[] {
   if (order === undefined) return items;
-  const requested = orderOf(order);
+  const requested = parseOrder(order);
   if (requested.length === 0) return requested;
-  const ranks = items.map(finderOf(requested, mergeKey));
+  const ranks = items.map(createIndexFinder(requested, mergeKey));
   if (ranks.every((rank, at) => rank >= (ranks[at - 1] ?? 0))) return requested;
   const lists = `The order in patch list:\n${goFormat(items)}\n doesn't match $setElementOrder list:\n${goFormat(requested)}\n`;
   throw errorWithoutReason(lists);
@@ -276,7 +276,7 @@ function inOrder(
   live: readonly unknown[],
   mergeKey: string | undefined,
 ): unknown[] {
-  const rank = finderOf(order, mergeKey);
+  const rank = createIndexFinder(order, mergeKey);
   const ranked = merged.map((item) => ({ item, rank: rank(item) }));
   const ordered = ranked
     .filter(({ rank }) => rank >= 0)
@@ -284,7 +284,7 @@ function inOrder(
     .map(({ item }) => item);
   const others = ranked.filter(({ rank }) => rank < 0).map(({ item }) => item);
   if (others.length === 0) return ordered;
-  const liveIndexOf = finderOf(live, mergeKey);
+  const liveIndexOf = createIndexFinder(live, mergeKey);
   const otherIndexes = others.map(liveIndexOf);
   const orderedIndexes = ordered.map(liveIndexOf);
   const result: unknown[] = [];
@@ -323,7 +323,7 @@ function retainKeys(result: Obj, patch: Obj): void {
 function deletePrimitives(result: Obj, key: string, values: unknown): void {
   const live = result[key];
   if (!Array.isArray(live) || !Array.isArray(values)) return;
-  const find = finderOf(values, undefined);
+  const find = createIndexFinder(values, undefined);
   result[key] = live.filter((item) => find(item) < 0);
 }
 

@@ -14,7 +14,7 @@ export interface Reservation {
 /**
  * Combines reservations into one. If one of them can't be completed, those after it are released.
  */
-export function allOf(parts: readonly Reservation[]): Reservation {
+export function combineReservations(parts: readonly Reservation[]): Reservation {
   const releaseFrom = (first: number) => {
     for (const part of parts.slice(first)) part.release();
   };

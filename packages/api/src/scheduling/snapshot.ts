@@ -67,7 +67,7 @@ export class ClusterIndex {
     const podClass = { pod, counts: new Map() };
     this.classes.set(key, podClass);
     if (hasPodAffinity(pod)) this.classesWithAffinity.add(podClass);
-    for (const label of labelsOf(pod)) {
+    for (const label of listLabelPairs(pod)) {
       getOrInsert(this.classesByLabel, label, () => new Set()).add(podClass);
     }
     return podClass;
@@ -76,14 +76,14 @@ export class ClusterIndex {
   private removeClass(key: string, podClass: PodClass): void {
     this.classes.delete(key);
     this.classesWithAffinity.delete(podClass);
-    for (const label of labelsOf(podClass.pod)) {
+    for (const label of listLabelPairs(podClass.pod)) {
       const classes = this.classesByLabel.get(label);
       if (classes?.delete(podClass) && classes.size === 0) this.classesByLabel.delete(label);
     }
   }
 }
 
-const labelsOf = ({ metadata }: Pod): string[] =>
+const listLabelPairs = ({ metadata }: Pod): string[] =>
   Object.entries(metadata.labels ?? {}).map(([name, value]) => `${name}=${value}`);
 
 function addTo<K>(counts: Map<K, number>, key: K, amount: number): void {

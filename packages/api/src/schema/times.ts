@@ -46,7 +46,7 @@ const ZERO = "0001-01-01T00:00:00Z";
 export function canonicalTime(text: string, micro: boolean): string | undefined {
   const stored = STORED.exec(text);
   if (stored && (stored[1] !== undefined) === micro && !text.startsWith("0001")) return text;
-  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(
+  const [year, month, day, hour, minute, second, fraction, zone] = splitTime(
     text,
     micro ? MICROSECONDS : SECONDS,
   ) as Tuple<string, 8>;
@@ -66,7 +66,7 @@ export function canonicalTime(text: string, micro: boolean): string | undefined 
   return micro ? `${utc.slice(0, -1)}.${fraction.slice(1)}Z` : utc;
 }
 
-function partsOf(text: string, layout: readonly Part[]): string[] {
+function splitTime(text: string, layout: readonly Part[]): string[] {
   const cannotParse = (rest: string, as: string) =>
     new Error(
       `parsing time ${quoted(text)} as "${layout.map(({ before, name }) => before + name).join("")}": cannot parse ${quoted(rest)} as "${as}"`,

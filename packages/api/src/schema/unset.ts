@@ -27,7 +27,7 @@ interface Nullable {
 
 const nullables = new WeakMap<StructType, Nullable>();
 
-function nullableOf(type: StructType): Nullable {
+function getNullableFields(type: StructType): Nullable {
   let known = nullables.get(type);
   if (!known) {
     const fields = [...type.fields.values()];
@@ -36,7 +36,7 @@ function nullableOf(type: StructType): Nullable {
     nullables.set(type, { names, inner: fields });
     const hasNulls = (field: Field): boolean => {
       if (field.ref === undefined) return false;
-      const { names, inner } = nullableOf(getStruct(field.ref));
+      const { names, inner } = getNullableFields(getStruct(field.ref));
       return names.length > 0 || inner.length > 0;
     };
     known = { names, inner: fields.filter(hasNulls) };
@@ -50,7 +50,7 @@ function nullableOf(type: StructType): Nullable {
  * @param emptyToo whether empty lists become null, too, as they do by being stored
  */
 export function addNulls(type: StructType, tree: Record<string, unknown>, emptyToo = true): void {
-  const { names, inner } = nullableOf(type);
+  const { names, inner } = getNullableFields(type);
   for (const { json, container, ref } of inner) {
     const value = tree[json];
     if (typeof value !== "object" || value === null || ref === undefined) continue;
@@ -68,7 +68,7 @@ export function addNulls(type: StructType, tree: Record<string, unknown>, emptyT
 }
 
 /** Returns the names of the members that Go writes as null while they are unset. */
-export const unsetNulls = (type: StructType): readonly string[] => nullableOf(type).names;
+export const unsetNulls = (type: StructType): readonly string[] => getNullableFields(type).names;
 
 /** Removes nulls and empty lists, which an update may leave out. */
 export function dropUnset(type: StructType, tree: Record<string, unknown>): void {

@@ -80,10 +80,10 @@ export function isReachableFrom(volume: PersistentVolume, node: Node): boolean {
   );
 }
 
-const modeOf = ({ spec }: PersistentVolume | PersistentVolumeClaim): string =>
+const getVolumeMode = ({ spec }: PersistentVolume | PersistentVolumeClaim): string =>
   spec?.volumeMode ?? "Filesystem";
 export const sameVolumeMode = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
-  modeOf(volume) === modeOf(claim);
+  getVolumeMode(volume) === getVolumeMode(claim);
 
 function offersAccess(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   return (claim.spec?.accessModes ?? []).every((mode) => volume.spec?.accessModes?.includes(mode));
@@ -93,7 +93,7 @@ const isLargeEnough = (volume: PersistentVolume, claim: PersistentVolumeClaim): 
   compareQuantity(parseQuantity(storageCapacity(volume)), parseQuantity(storageRequest(claim))) >=
   0;
 
-const attributesClassOf = ({ spec }: PersistentVolume | PersistentVolumeClaim): string =>
+const getAttributesClass = ({ spec }: PersistentVolume | PersistentVolumeClaim): string =>
   spec?.volumeAttributesClassName ?? "";
 
 /**
@@ -111,7 +111,7 @@ export function volumeMismatch(
   if ((getStorageClass(volume) ?? "") !== (getStorageClass(claim) ?? "")) {
     return "storageClassName does not match";
   }
-  if (attributesClassOf(volume) !== attributesClassOf(claim)) {
+  if (getAttributesClass(volume) !== getAttributesClass(claim)) {
     return "volumeAttributesClassName does not match";
   }
   if (!sameVolumeMode(volume, claim)) return "incompatible volumeMode";
@@ -145,7 +145,7 @@ export function findVolumeFor<V extends PersistentVolume>(
       !taken?.has(volume.metadata.name!) &&
       isLargeEnough(volume, claim) &&
       sameVolumeMode(volume, claim) &&
-      attributesClassOf(volume) === attributesClassOf(claim) &&
+      getAttributesClass(volume) === getAttributesClass(claim) &&
       offersAccess(volume, claim),
   );
 

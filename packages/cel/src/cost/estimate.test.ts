@@ -6,10 +6,10 @@ import {
   type CelType,
   CompileError,
   compileWithCost,
+  createListType,
+  createMapType,
   DYN,
   INT,
-  listOf,
-  mapOf,
   objectType,
   STRING,
 } from "../index.ts";
@@ -19,15 +19,15 @@ import { MAX } from "./size.ts";
  * The type of an object with ten pods of three ports each, names of at most 100 bytes, and a list
  * of 1000 numbers.
  */
-const POD = objectType("Pod", { name: atMost(STRING, 100), ports: atMost(listOf(INT), 3) });
+const POD = objectType("Pod", { name: atMost(STRING, 100), ports: atMost(createListType(INT), 3) });
 const SELF = objectType("Self", {
   replicas: INT,
   name: atMost(STRING, 100),
   other: atMost(STRING, 40),
-  numbers: atMost(listOf(INT), 1000),
-  words: atMost(listOf(atMost(STRING, 20)), 50),
-  pods: atMost(listOf(POD), 10),
-  labels: atMost(mapOf(STRING, atMost(STRING, 63)), 16),
+  numbers: atMost(createListType(INT), 1000),
+  words: atMost(createListType(atMost(STRING, 20)), 50),
+  pods: atMost(createListType(POD), 10),
+  labels: atMost(createMapType(STRING, atMost(STRING, 63)), 16),
   any: atMost(DYN, 200),
   free: DYN,
 });
@@ -226,7 +226,7 @@ test("a part of a value that the expression creates has the size of the root var
     compileWithCost(expression, { variables: { self } }, "self").cost;
   assert.equal(costWith(atMost(STRING, 100), "self.split('/')[0].split('.').size()"), 43);
   assert.equal(
-    costWith(atMost(mapOf(STRING, STRING), 100), "(true ? self : self).name.contains('x')"),
+    costWith(atMost(createMapType(STRING, STRING), 100), "(true ? self : self).name.contains('x')"),
     12,
   );
   assert.ok(

@@ -232,7 +232,7 @@ export class Estimator {
     const cost = elements.reduce((sum, element) => plus(sum, element.cost), LIST_COST);
     return this.newValue(node, cost, exactly(elements.length), {
       key: ONE,
-      value: anyOf(elements),
+      value: mergeSizes(elements),
     });
   }
 
@@ -241,8 +241,8 @@ export class Estimator {
     const values = node.entries.map(({ value }) => this.estimate(value));
     const cost = [...keys, ...values].reduce((sum, part) => plus(sum, part.cost), MAP_COST);
     return this.newValue(node, cost, exactly(keys.length), {
-      key: anyOf(keys),
-      value: anyOf(values),
+      key: mergeSizes(keys),
+      value: mergeSizes(values),
     });
   }
 
@@ -307,7 +307,7 @@ function eitherEntries(a: Estimate["entries"], b: Estimate["entries"]): Estimate
   return a && b && { key: eitherSize(a.key, b.key), value: eitherSize(a.value, b.value) };
 }
 
-const anyOf = (parts: readonly Estimate[]): Size =>
+const mergeSizes = (parts: readonly Estimate[]): Size =>
   parts.length === 0
     ? upTo(0)
     : parts.map(({ size }) => size).reduce((all, size) => eitherSize(all, size));

@@ -39,7 +39,7 @@ const SHAPES: Record<Macro, Shape> = {
 
 export function estimateLoop(estimator: Estimator, node: Comprehension): Estimate {
   const range = estimator.estimate(node.range);
-  const variables = variablesOf(estimator, node, range);
+  const variables = bindLoopVariables(estimator, node, range);
 
   return estimator.within(variables, () => {
     const test = node.test ? estimator.estimate(node.test).cost : 0;
@@ -69,7 +69,7 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
   });
 }
 
-function variablesOf(
+function bindLoopVariables(
   estimator: Estimator,
   { first, second }: Comprehension,
   range: Estimate,

@@ -46,7 +46,7 @@ function parsedInt<T>(
   return parsed(type, () => inRange(BigInt(text.replace(/^\+/, ""))));
 }
 
-function doubleOf(text: string): number {
+function parseDouble(text: string): number {
   if (/^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$/.test(text)) return Number(text);
   const named = /^([+-]?)(inf|infinity|nan)$/i.exec(text);
   if (!named) throw notConvertible("double");
@@ -95,7 +95,7 @@ export const CONVERSIONS: Library = [
   fn("double", "double -> double", ([value]) => value),
   fn("double", "int -> double", ([value]) => Number(value)),
   fn("double", "uint -> double", ([value]) => Number(value.value)),
-  fn("double", "string -> double", ([text]) => doubleOf(text)),
+  fn("double", "string -> double", ([text]) => parseDouble(text)),
   fn("bool", "bool -> bool", ([value]) => value),
   fn("bool", "string -> bool", ([text]) => {
     const value = BOOLS[text];

@@ -51,7 +51,7 @@ const VERBS: Record<VerbName, Verb> = {
       "null_type",
     ],
     only: "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
-    write: textOf,
+    write: formatValue,
   },
   d: {
     types: INTEGERS,
@@ -194,7 +194,7 @@ function hex(value: bigint | Uint | string | Uint8Array): string {
 }
 
 /** Formats any value for %s. Lists and maps show their elements, and maps are sorted by key. */
-function textOf(value: Value): string {
+function formatValue(value: Value): string {
   if (
     value === null ||
     typeof value === "string" ||
@@ -225,7 +225,7 @@ function textOf(value: Value): string {
 /** Inside of lists and maps, values are written as in an expression. */
 function elementText(value: Value): string {
   if (typeof value === "number" && Number.isFinite(value)) return toFixedEven(value, 6);
-  const text = textOf(value);
+  const text = formatValue(value);
   if (typeof value === "string" || typeof value === "number") return JSON.stringify(text);
   if (value instanceof Uint8Array) return `b${JSON.stringify(text)}`;
   if (value instanceof Timestamp) return `timestamp("${text}")`;

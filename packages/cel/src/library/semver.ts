@@ -33,7 +33,7 @@ class SemverValue extends Opaque {
 const invalid = (message: string): EvaluationError => new EvaluationError(message);
 const quoted = (text: string): string => JSON.stringify(text);
 
-function numberOf(text: string, part: string): bigint {
+function parseNumber(text: string, part: string): bigint {
   if (!/^\d+$/.test(text)) {
     throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
   }
@@ -67,7 +67,7 @@ function parse(text: string): Version {
     throw invalid("No Major.Minor.Patch elements found");
   }
   const [, patch = "", pre, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
-  const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => numberOf(part, name));
+  const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => parseNumber(part, name));
   for (const part of build?.split(".") ?? []) {
     if (part === "") throw invalid("Build meta data is empty");
     if (!/^[0-9A-Za-z-]+$/.test(part)) {

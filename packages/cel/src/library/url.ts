@@ -54,7 +54,7 @@ export const isUrl = (text: string): boolean => parsed(text) !== undefined;
 const escapedPath = (path: string): string =>
   path.replace(/[^A-Za-z0-9\-._~!$&'()*+,;=:@/%]/gu, encodeURIComponent);
 
-function queryOf(query: string): EntryMap {
+function parseQuery(query: string): EntryMap {
   const map = new EntryMap();
   const params = new URLSearchParams(query);
   for (const name of new Set(params.keys())) map.add(name, new ArrayList(params.getAll(name)));
@@ -77,5 +77,5 @@ export const URLS: Library = [
   method("getHostname", `${NAME} -> string`, ([url]) => url.hostname),
   method("getPort", `${NAME} -> string`, ([url]) => url.port),
   method("getEscapedPath", `${NAME} -> string`, ([url]) => escapedPath(url.path)),
-  method("getQuery", `${NAME} -> map<string, list<string>>`, ([url]) => queryOf(url.query)),
+  method("getQuery", `${NAME} -> map<string, list<string>>`, ([url]) => parseQuery(url.query)),
 ];

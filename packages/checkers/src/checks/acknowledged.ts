@@ -30,7 +30,7 @@ function checkWrites(
 
   const requested = new Set<string>();
   for (const { input } of operations) {
-    for (const step of stepsOf(input)) {
+    for (const step of listSteps(input)) {
       if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
     }
   }
@@ -47,7 +47,7 @@ function checkWrites(
 
   for (const { client, input, output } of operations) {
     if (!output || output.revision === undefined) continue;
-    for (const step of branchOf(input, output)) {
+    for (const step of getExecutedSteps(input, output)) {
       if (step.kind !== "put") continue;
       const event = byRevisionAndKey.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
@@ -127,10 +127,10 @@ export function resolveIndeterminate(
   });
 }
 
-const stepsOf = (input: KvInput): readonly KvStep[] =>
+const listSteps = (input: KvInput): readonly KvStep[] =>
   input.kind === "txn" ? [...input.success, ...input.failure] : [input];
 
-const branchOf = (input: KvInput, output: KvOutput): readonly KvStep[] => {
+const getExecutedSteps = (input: KvInput, output: KvOutput): readonly KvStep[] => {
   if (input.kind !== "txn") return [input];
   return output.kind === "txn" && output.succeeded ? input.success : input.failure;
 };

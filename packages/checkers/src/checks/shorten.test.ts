@@ -93,7 +93,8 @@ function linearizableHistory(random: Random, count: number, indeterminateRate: n
   });
 }
 
-const verdictOf = (operations: readonly Op[]) => checkLinearizable(kvModel, operations).verdict;
+const computeVerdict = (operations: readonly Op[]) =>
+  checkLinearizable(kvModel, operations).verdict;
 
 test("leaving out operations on which no other relies never makes a correct history wrong", () => {
   for (let seed = 1; seed <= 150; seed++) {
@@ -111,7 +112,7 @@ test("leaving out operations on which no other relies never makes a correct hist
       };
       return operation.output ? { ...operation, output: plain(operation.output) } : operation;
     });
-    assert.equal(verdictOf(operations), "linearizable", `seed ${seed}, everything`);
+    assert.equal(computeVerdict(operations), "linearizable", `seed ${seed}, everything`);
 
     const subset = without(
       operations,
@@ -119,7 +120,7 @@ test("leaving out operations on which no other relies never makes a correct hist
     );
     assert.ok(subset.length < operations.length);
     assert.equal(
-      verdictOf(subset),
+      computeVerdict(subset),
       "linearizable",
       `seed ${seed}, ${subset.length} of ${operations.length}`,
     );
@@ -155,7 +156,7 @@ test("a stale read among hundreds of operations is shown with few others", () =>
     assert.ok(result.verdict === "violation", `seed ${seed}: ${result.verdict}`);
 
     const short = shorten(result.partition);
-    assert.equal(verdictOf(short.operations), "violation");
+    assert.equal(computeVerdict(short.operations), "violation");
     assert.ok(short.operations.length <= 5, `seed ${seed}: ${short.operations.length} operations`);
     assert.ok(short.operations.includes(short.stuck));
   }

@@ -144,9 +144,9 @@ type Observation = {
 
 /** Whether the response of `observer` may depend on what `writer` wrote. */
 function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
-  const steps = writesOf(writer);
+  const steps = listWrites(writer);
   if (steps.length === 0) return false;
-  return observationsOf(observer).some((observation) =>
+  return listObservations(observer).some((observation) =>
     steps.some((step) => {
       if (step.key !== observation.key) return false;
       if (observation.kind === "other") return true;
@@ -160,14 +160,14 @@ function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
 }
 
 /** The writes that the operation has made or may have made. */
-function writesOf({ input, output }: KvOperation): readonly KvStep[] {
+function listWrites({ input, output }: KvOperation): readonly KvStep[] {
   const isWrite = ({ kind }: KvStep) => kind !== "get";
   if (input.kind !== "txn") return isWrite(input) ? [input] : [];
   if (output?.kind !== "txn") return [...input.success, ...input.failure].filter(isWrite);
   return (output.succeeded ? input.success : input.failure).filter(isWrite);
 }
 
-function observationsOf({ input, output }: KvOperation): Observation[] {
+function listObservations({ input, output }: KvOperation): Observation[] {
   if (input.kind === "get") return output?.kind === "get" ? [toObservation(input.key, output)] : [];
   if (input.kind !== "txn") return [];
   if (output?.kind !== "txn") return input.compare.map(({ key }) => ({ key, kind: "other" }));

@@ -16,7 +16,7 @@ import type {
 import type { MemberClient } from "./member-client.ts";
 
 const bytes = (text: string) => Buffer.from(text, "latin1");
-const textOf = (buffer: Uint8Array) => Buffer.from(buffer).toString("latin1");
+const toText = (buffer: Uint8Array) => Buffer.from(buffer).toString("latin1");
 
 /**
  * Runs one operation. If the promise rejects, it is unknown whether the operation took effect.
@@ -33,26 +33,35 @@ export async function execute(
     case "get":
       return toGetOutput(
         RangeResponse.decode(
-          await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish()),
+          await callKv(
+            "Range",
+            rpc.RangeRequest.encode(createRangeRequest(input.key, stale)).finish(),
+          ),
         ),
       );
     case "put": {
       const reply = rpc.PutResponse.decode(
-        await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()),
+        await callKv(
+          "Put",
+          rpc.PutRequest.encode(createPutRequest(input.key, input.value)).finish(),
+        ),
       );
       return { kind: "put", revision: headerRevision(reply) };
     }
     case "delete": {
       const reply = rpc.DeleteRangeResponse.decode(
-        await callKv("DeleteRange", rpc.DeleteRangeRequest.encode(deleteOf(input.key)).finish()),
+        await callKv(
+          "DeleteRange",
+          rpc.DeleteRangeRequest.encode(createDeleteRequest(input.key)).finish(),
+        ),
       );
       return { kind: "delete", deleted: reply.deleted, revision: headerRevision(reply) };
     }
     case "txn": {
       const request = TxnRequest.create({
-        compare: input.compare.map(compareOf),
-        success: input.success.map(opOf),
-        failure: input.failure.map(opOf),
+        compare: input.compare.map(toCompare),
+        success: input.success.map(toRequestOp),
+        failure: input.failure.map(toRequestOp),
       });
       const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
 
@@ -80,26 +89,26 @@ function headerRevision({ header }: Pick<RangeResponse, "header">): number {
   return header.revision;
 }
 
-const rangeOf = (key: string, serializable = false) =>
+const createRangeRequest = (key: string, serializable = false) =>
   rpc.RangeRequest.create({ key: bytes(key), serializable });
-const putOf = (key: string, value: string) =>
+const createPutRequest = (key: string, value: string) =>
   rpc.PutRequest.create({ key: bytes(key), value: bytes(value) });
-const deleteOf = (key: string) => rpc.DeleteRangeRequest.create({ key: bytes(key) });
+const createDeleteRequest = (key: string) => rpc.DeleteRangeRequest.create({ key: bytes(key) });
 
-function opOf(step: KvStep): rpc.RequestOp {
+function toRequestOp(step: KvStep): rpc.RequestOp {
   switch (step.kind) {
     case "get":
-      return { request: { $case: "requestRange", value: rangeOf(step.key) } };
+      return { request: { $case: "requestRange", value: createRangeRequest(step.key) } };
     case "put":
-      return { request: { $case: "requestPut", value: putOf(step.key, step.value) } };
+      return { request: { $case: "requestPut", value: createPutRequest(step.key, step.value) } };
     case "delete":
-      return { request: { $case: "requestDeleteRange", value: deleteOf(step.key) } };
+      return { request: { $case: "requestDeleteRange", value: createDeleteRequest(step.key) } };
   }
 }
 
 const RESULTS = { equal: 0, greater: 1, less: 2, "not-equal": 3 } as const;
 
-function compareOf({ key, target, result = "equal", operand }: KvCompare): Compare {
+function toCompare({ key, target, result = "equal", operand }: KvCompare): Compare {
   const base = { key: bytes(key), rangeEnd: Buffer.alloc(0), result: RESULTS[result] };
   switch (target) {
     case "version":
@@ -123,7 +132,7 @@ function toGetOutput({ kvs, header }: RangeResponse): KvOutput & { kind: "get" }
   if (!kv) return { kind: "get", value: null, revision };
   return {
     kind: "get",
-    value: textOf(kv.value),
+    value: toText(kv.value),
     mod: kv.modRevision,
     create: kv.createRevision,
     version: kv.version,
@@ -161,7 +170,7 @@ export async function watch(
     if (!r.created) {
       onResponse({
         revision: headerRevision(r),
-        events: r.events.map(eventOf),
+        events: r.events.map(toWatchedEvent),
         fragment: r.fragment,
       });
     }
@@ -191,11 +200,11 @@ export async function watch(
   return { cancel: () => call.cancel(), ended: promise };
 }
 
-function eventOf({ type, kv, prevKv }: Event): WatchedEvent {
+function toWatchedEvent({ type, kv, prevKv }: Event): WatchedEvent {
   assert(kv, "etcd sent an event without a key");
-  const prev = prevKv ? textOf(prevKv.value) : null;
-  const base = { key: textOf(kv.key), mod: kv.modRevision, prev };
+  const prev = prevKv ? toText(prevKv.value) : null;
+  const base = { key: toText(kv.key), mod: kv.modRevision, prev };
   return type === 1
     ? { type: "delete", ...base }
-    : { type: "put", value: textOf(kv.value), ...base };
+    : { type: "put", value: toText(kv.value), ...base };
 }

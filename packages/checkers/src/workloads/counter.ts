@@ -32,12 +32,12 @@ export function checkCounter(history: History): CheckResult {
   const reads = withoutReplicaReads(history).filter(
     (operation) => operation.f === "read" && isOk(operation),
   );
-  const tooLow = reads.filter((read) => countOf(read) < lowest(read));
-  const tooHigh = reads.filter((read) => countOf(read) > highest(read));
-  const [final] = [...lastFinalReads(reads)].sort((a, b) => countOf(b) - countOf(a));
+  const tooLow = reads.filter((read) => getCount(read) < lowest(read));
+  const tooHigh = reads.filter((read) => getCount(read) > highest(read));
+  const [final] = [...lastFinalReads(reads)].sort((a, b) => getCount(b) - getCount(a));
   const anomalies: Anomaly[] = [];
   if (final && tooLow.includes(final)) {
-    const count = formatLost(lowest(final) - countOf(final), lowest(final), "increment");
+    const count = formatLost(lowest(final) - getCount(final), lowest(final), "increment");
     const summary = highest(final) > lowest(final) ? `at least ${count}` : count;
     anomalies.push({ kind: "lost", summary, operations: tooLow });
   } else {
@@ -58,7 +58,7 @@ export function checkCounter(history: History): CheckResult {
   );
   if (!final) return { anomalies, unproven: [NO_FINAL_READ] };
 
-  const hidden = Math.min(highest(final) - countOf(final), lowest(final));
+  const hidden = Math.min(highest(final) - getCount(final), lowest(final));
   if (hidden <= 0 || tooLow.includes(final)) return { anomalies, unproven: [] };
   const unknown = countUnknown(highest(final) - lowest(final), "increment");
   return {
@@ -70,4 +70,4 @@ export function checkCounter(history: History): CheckResult {
 }
 
 /** A counter that doesn't exist yet is 0. */
-const countOf = ({ value }: ClientOperation): number => (typeof value === "number" ? value : 0);
+const getCount = ({ value }: ClientOperation): number => (typeof value === "number" ? value : 0);

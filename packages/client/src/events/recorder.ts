@@ -145,7 +145,7 @@ export function createEventRecorder(
     pending: Pending,
   ): Promise<Stored<Event> | undefined> => {
     const fullMessage = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
-    const message = pending.details ? noteOf(fullMessage) : fullMessage;
+    const message = pending.details ? truncateNote(fullMessage) : fullMessage;
     const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.atMs), message };
     try {
       return await client.patch(
@@ -186,7 +186,7 @@ export function createEventRecorder(
 
   return {
     event(object, type, reason, message, details) {
-      const kept = details ? noteOf(message) : message.slice(0, MAX_MESSAGE_CHARS);
+      const kept = details ? truncateNote(message) : message.slice(0, MAX_MESSAGE_CHARS);
       const reference = referenceTo(object);
       const pending = {
         reference,
@@ -239,14 +239,14 @@ function withDetails(
     reportingInstance,
     ...(related ? { related: referenceTo(related) } : {}),
   };
-  return { ...event, ...added, message: noteOf(event.message) };
+  return { ...event, ...added, message: truncateNote(event.message) };
 }
 
 /**
  * Shortens a message, because the API server rejects an event with an eventTime whose message has
  * too many bytes.
  */
-function noteOf(message: string): string {
+function truncateNote(message: string): string {
   if (byteLength(message) <= MAX_NOTE_BYTES) return message;
   const { read } = new TextEncoder().encodeInto(
     message,

@@ -16,10 +16,10 @@ const custom = new Map<string, ResourceDefinition>();
  */
 export function getDefinition(type: ResourceType<unknown>): ResourceDefinition {
   builtin ??= builtinDefinitions();
-  return builtin.find(type.group, type.version, type.resource) ?? customDefinitionOf(type);
+  return builtin.find(type.group, type.version, type.resource) ?? getCustomDefinition(type);
 }
 
-function customDefinitionOf({
+function getCustomDefinition({
   group,
   version,
   resource,

@@ -134,7 +134,7 @@ export class FakeApiClient implements ApiClient {
     const stored = response ?? this.mustFind(type, name, namespace);
     return structuredClone(
       (subresource === "scale" && !response
-        ? scaleViewOf(type).get(stored as KubeObject)
+        ? getScaleView(type).get(stored as KubeObject)
         : stored) as Stored<T>,
     );
   }
@@ -368,8 +368,10 @@ export class FakeApiClient implements ApiClient {
       );
     }
     const next = structuredClone(old);
-    scaleViewOf(type).set(next, body);
-    return scaleViewOf(type).get(this.write(type, applyUpdate(def, next, old, context, undefined)));
+    getScaleView(type).set(next, body);
+    return getScaleView(type).get(
+      this.write(type, applyUpdate(def, next, old, context, undefined)),
+    );
   }
 
   private add(type: ResourceType<unknown>, object: KubeObject): KubeObject {
@@ -455,7 +457,7 @@ export class FakeApiClient implements ApiClient {
   }
 }
 
-function scaleViewOf(type: ResourceType<unknown>): NonNullable<ResourceDefinition["scale"]> {
+function getScaleView(type: ResourceType<unknown>): NonNullable<ResourceDefinition["scale"]> {
   const { scale } = getDefinition(type);
   if (!scale) throw apiError("NotFound", `${type.resource}/scale not found`);
   return scale;

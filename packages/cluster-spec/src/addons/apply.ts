@@ -141,7 +141,7 @@ const standaloneAddons = (config: AddonConfig): Addon[] => [
  * Returns the addons of a cluster, like those of kubeadm's addon phase. Groups are applied in
  * order, and the objects of a group concurrently. Those that cluster startup waits for come first.
  */
-const addonsOf = (config: AddonConfig): Addon[][] =>
+const listAddons = (config: AddonConfig): Addon[][] =>
   config.spec.federation ? federationAddons() : clusterAddons(config);
 
 /**
@@ -204,7 +204,7 @@ export async function applyAddons(
   config: AddonConfig,
   info: { kubeconfig: string; config: string },
 ): Promise<string[]> {
-  const kept = await applyGroups(client, clock, addonsOf(config));
+  const kept = await applyGroups(client, clock, listAddons(config));
 
   const overwrite = (map: ConfigMap) =>
     putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
@@ -239,7 +239,7 @@ async function applyGroups(
   const kept: string[] = [];
 
   const write = async ([type, object]: Addon) => {
-    const key = keyOf(object);
+    const key = getRecordKey(object);
     const last = written[key] === undefined ? undefined : (readJson(written[key]) as KubeObject);
     const how = await put(client, clock, type, object, last);
     if (how) {
@@ -257,7 +257,7 @@ async function applyGroups(
 /**
  * Returns the key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":".
  */
-const keyOf = ({ kind, metadata }: KubeObject): string =>
+const getRecordKey = ({ kind, metadata }: KubeObject): string =>
   `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
 
 /**

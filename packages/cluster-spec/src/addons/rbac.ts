@@ -259,17 +259,18 @@ const grants = ({ hasAccounts = false, hasCloud = false }: PermissionOptions): G
 ];
 
 /** Returns only the pod network's RBAC objects. */
-export const podNetworkPermissions = () => objectsOf(POD_NETWORK);
+export const podNetworkPermissions = () => buildRbacObjects(POD_NETWORK);
 
 /** Returns the roles of Flotilla's components, each followed by the binding that grants it. */
-export const permissions = (config: PermissionOptions = {}) => grants(config).flatMap(objectsOf);
+export const permissions = (config: PermissionOptions = {}) =>
+  grants(config).flatMap(buildRbacObjects);
 
 /**
  * Returns the RBAC objects for an addon's leader election. The addon's controllers elect their
  * leader with the controller manager's credentials.
  */
 export const createLeasePermissions = (lease: string) =>
-  objectsOf({
+  buildRbacObjects({
     name: `flotilla:${lease}`,
     namespace: SYSTEM,
     subject: user("system:kube-controller-manager"),
@@ -288,13 +289,13 @@ export const createLeasePermissions = (lease: string) =>
  * objects of any kind.
  */
 export const federationPermissions = () =>
-  objectsOf({
+  buildRbacObjects({
     name: "flotilla:federation",
     subject: user("system:federation"),
     rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }],
   });
 
-function objectsOf({ name, namespace, subject, rules }: Grant) {
+function buildRbacObjects({ name, namespace, subject, rules }: Grant) {
   const metadata = { name, ...(namespace ? { namespace } : {}) };
   const kind = namespace ? "Role" : "ClusterRole";
   const apiVersion = `${API_GROUP}/v1`;

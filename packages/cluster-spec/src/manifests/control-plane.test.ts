@@ -22,7 +22,7 @@ const SPEC: ClusterSpec = {
   dockerEndpoint: "",
 };
 
-function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
+function buildArgs(component: string, spec = SPEC, node = "cp2"): string[] {
   const found = listNodes(spec).find((m) => m.name === node)!;
   return controlPlanePods(spec, found, clusterLayout("/s").node(node)).find(
     (pod) => pod.component === component,
@@ -30,7 +30,7 @@ function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
 }
 
 test("every etcd member's --initial-cluster lists all members", () => {
-  const initial = argsOf("etcd").find((arg) => arg.startsWith("--initial-cluster="));
+  const initial = buildArgs("etcd").find((arg) => arg.startsWith("--initial-cluster="));
   assert.equal(
     initial,
     "--initial-cluster=cp1=https://172.30.0.11:2380,cp2=https://172.30.0.12:2380,cp3=https://172.30.0.13:2380",
@@ -40,16 +40,16 @@ test("every etcd member's --initial-cluster lists all members", () => {
 test("upstream's etcd gets only flags that it knows", () => {
   const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/bin" };
   const upstream = { sources: [], release };
-  const builtin = argsOf("etcd").filter(
-    (arg) => !argsOf("etcd", { ...SPEC, upstream }).includes(arg),
+  const builtin = buildArgs("etcd").filter(
+    (arg) => !buildArgs("etcd", { ...SPEC, upstream }).includes(arg),
   );
   assert.deepEqual(builtin, ["--experimental-fault-injection=true"]);
 });
 
 test("an API server only knows its local etcd member, or with the shortcut lists it first", () => {
-  assert.ok(argsOf("kube-apiserver").includes("--etcd-servers=https://172.30.0.12:2379"));
+  assert.ok(buildArgs("kube-apiserver").includes("--etcd-servers=https://172.30.0.12:2379"));
 
-  const servers = argsOf("kube-apiserver", { ...SPEC, failover: "fast" }).find((arg) =>
+  const servers = buildArgs("kube-apiserver", { ...SPEC, failover: "fast" }).find((arg) =>
     arg.startsWith("--etcd-servers="),
   );
   assert.equal(
@@ -64,7 +64,7 @@ test("with IPv6 only, etcd uses IPv4 and the API server's address is IPv6", () =
     podSubnet: "fd00:10:244::/56",
     serviceSubnet: "fd00:10:96::/112",
   };
-  const args = (component: string) => argsOf(component, { ...SPEC, network });
+  const args = (component: string) => buildArgs(component, { ...SPEC, network });
   assert.ok(args("etcd").includes("--listen-peer-urls=https://172.30.0.12:2380"));
   for (const arg of [
     "--advertise-address=fd00:172:30::12",
@@ -83,12 +83,12 @@ test("with IPv6 only, etcd uses IPv4 and the API server's address is IPv6", () =
 test("in a cloud, the cloud controller manager handles load balancers", () => {
   const cloud = { region: "eu-1", zones: ["eu-1a"], nodeGroups: [] };
   const has = (spec: ClusterSpec) =>
-    argsOf("kube-controller-manager", spec).some((arg) =>
+    buildArgs("kube-controller-manager", spec).some((arg) =>
       arg.startsWith("--load-balancer-addresses="),
     );
   assert.deepEqual([has(SPEC), has({ ...SPEC, cloud })], [true, false]);
   assert.ok(
-    argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes(
+    buildArgs("cloud-controller-manager", { ...SPEC, cloud }).includes(
       "--cloud-config=/s/nodes/cp2/etc/kubernetes/cloud.json",
     ),
   );
@@ -97,7 +97,7 @@ test("in a cloud, the cloud controller manager handles load balancers", () => {
 test("only fast failover shortens elections, leases, node timeouts and tolerations", () => {
   const flags = (spec: ClusterSpec) =>
     ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"]
-      .flatMap((c) => argsOf(c, spec))
+      .flatMap((c) => buildArgs(c, spec))
       .filter((arg) => /election|heartbeat|retry|lease|monitor|toleration/.test(arg));
   assert.deepEqual(flags(SPEC), []);
   assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--experimental-early-election=true"));
@@ -108,7 +108,7 @@ test("only fast failover shortens elections, leases, node timeouts and toleratio
 });
 
 test("the user's flags replace the cluster's", () => {
-  const args = argsOf("kube-apiserver", {
+  const args = buildArgs("kube-apiserver", {
     ...SPEC,
     flags: { "kube-apiserver": { "authorization-mode": "RBAC", v: "2" } },
   });

@@ -4,7 +4,7 @@ import { ownerOfField } from "../managed-fields.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-const usersOf = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =>
+const listPodsUsingClaim = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =>
   (snapshot.all(Pods, claim.metadata.namespace) ?? []).filter(({ spec }) =>
     spec?.volumes?.some(
       ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name,
@@ -13,7 +13,7 @@ const usersOf = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =
 
 function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapshot): Finding {
   const evidence = [citeField(object, "metadata.finalizers", object.metadata.finalizers)];
-  const users = finalizer === CLAIM_FINALIZER ? usersOf(object, snapshot) : [];
+  const users = finalizer === CLAIM_FINALIZER ? listPodsUsingClaim(object, snapshot) : [];
   if (users.length > 0) {
     const list = names(users.flatMap(({ metadata }) => metadata.name ?? []));
     return {

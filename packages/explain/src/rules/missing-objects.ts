@@ -24,7 +24,7 @@ interface Missing {
  * Returns the missing ConfigMaps and Secrets that a pod waits for, parsed from the kubelet's
  * messages.
  */
-function missingOf(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
+function findMissingObjects(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
   const waiting = containerStatuses(pod).flatMap(({ name, state }) => {
     const { reason, message } = state?.waiting ?? {};
     return message
@@ -51,7 +51,7 @@ export const missingObjects: Rule<Pod> = {
   about: [Pods],
   reads: [],
   explain: (pod, snapshot) =>
-    missingOf(pod, snapshot).map(({ type, name, evidence }): Finding => {
+    findMissingObjects(pod, snapshot).map(({ type, name, evidence }): Finding => {
       const other = alternative(snapshot, type, name, pod.metadata.namespace);
       const text = {
         en: `It can't start, because it needs the ${type.kind} "${name}", which doesn't exist in its namespace.${other.en}`,
@@ -68,7 +68,9 @@ export const missingObjects: Rule<Pod> = {
 export function missingKinds(snapshot: ClusterSnapshot): ResourceType<KubeObject>[] {
   return [
     ...new Set(
-      (snapshot.all(Pods) ?? []).flatMap((pod) => missingOf(pod, snapshot).map(({ type }) => type)),
+      (snapshot.all(Pods) ?? []).flatMap((pod) =>
+        findMissingObjects(pod, snapshot).map(({ type }) => type),
+      ),
     ),
   ];
 }

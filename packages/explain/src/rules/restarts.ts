@@ -40,7 +40,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     restartCount <= 2 &&
     snapshot.nowMs - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
 
-  const cause = causeOf(pod, name, terminated, killed !== undefined);
+  const cause = describeCause(pod, name, terminated, killed !== undefined);
   const backoffNote = isInBackoff
     ? {
         en: " The kubelet restarts it with an exponential backoff.",
@@ -80,7 +80,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   ];
 }
 
-function causeOf(
+function describeCause(
   pod: Pod,
   name: string,
   { reason, exitCode, signal }: Terminated,

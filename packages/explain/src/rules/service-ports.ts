@@ -18,7 +18,7 @@ export function portFindings(
   return (service.spec?.ports ?? []).flatMap((port, at): Finding[] => {
     const target = port.targetPort ?? port.port;
     const named = typeof target === "string" && !/^\d+$/.test(target);
-    if (named && !pods.some((pod) => numberOf(pod, target) !== undefined)) {
+    if (named && !pods.some((pod) => resolvePortNumber(pod, target) !== undefined)) {
       const text = {
         en: `Port ${port.port} has no target: no container of its pods has a port named "${target}".`,
         es: `El puerto ${port.port} no tiene destino: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
@@ -46,7 +46,7 @@ interface Listener {
   open: number[];
 }
 
-function numberOf({ spec }: Pod, target: string | number): number | undefined {
+function resolvePortNumber({ spec }: Pod, target: string | number): number | undefined {
   if (typeof target === "number" || /^\d+$/.test(target)) return Number(target);
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
   return containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === target)
@@ -64,7 +64,7 @@ function listenersAt(
     .flatMap((pod): Listener[] => {
       const sockets = snapshot.one(PodSockets, pod.metadata.name, pod.metadata.namespace)?.status
         .ports;
-      const port = numberOf(pod, target);
+      const port = resolvePortNumber(pod, target);
       if (!sockets || port === undefined) return [];
       const found = sockets.find((one) => one.port === port);
       const state = !found ? "not-listening" : found.loopbackOnly ? "loopback-only" : "listening";

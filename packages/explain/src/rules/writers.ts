@@ -6,11 +6,11 @@ import { formatRef } from "../snapshot.ts";
 /** More sibling fields than this are collapsed to "PARENT.*". */
 const MAX_SIBLINGS = 3;
 
-const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf("."), 0));
+const getParentPath = (path: string): string => path.slice(0, Math.max(path.lastIndexOf("."), 0));
 
 /** Replaces many fields of the same object by one path: `.status.containerStatuses[…].*`. */
 function shortened(fields: readonly string[]): string[] {
-  const groups = Map.groupBy(fields, parentOf);
+  const groups = Map.groupBy(fields, getParentPath);
   return [...groups].flatMap(([parent, paths]) =>
     parent !== "" && paths.length > MAX_SIBLINGS ? [`${parent}.*`] : paths,
   );

@@ -87,9 +87,9 @@ export const differences = (found: ResourceInfo, object: KubeObject): object =>
 
 /** Returns the patch that `kubectl apply` sends, except for the last-applied annotation. */
 export const patchToApply = (found: ResourceInfo, live: KubeObject): object =>
-  patchBetween(found, lastOf(live), found.object, live);
+  patchBetween(found, parseLastApplied(live), found.object, live);
 
-function lastOf({ metadata }: KubeObject): KubeObject {
+function parseLastApplied({ metadata }: KubeObject): KubeObject {
   const last = metadata.annotations?.[LAST_APPLIED];
   return (last === undefined ? {} : readJson(last)) as KubeObject;
 }

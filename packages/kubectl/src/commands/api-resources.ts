@@ -63,7 +63,7 @@ export const apiResources = command({
       .sort((a, b) => compare(sortBy(a), sortBy(b)) || compare(a.resource, b.resource));
 
     if (["json", "yaml", "kyaml"].includes(format)) {
-      const resources = shown.map(resourceOf);
+      const resources = shown.map(toApiResource);
       const fullList = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
       return print(
         (await createPrinter({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(
@@ -105,7 +105,7 @@ export const apiResources = command({
 });
 
 /** Converts a kind to an APIResource. */
-const resourceOf = ({
+const toApiResource = ({
   resource,
   singular,
   namespaced,

@@ -45,7 +45,7 @@ export const autoscale = command({
   required: ["max"],
   async run(call) {
     const { flags, server, namespace } = call;
-    const metrics = metricsOf(call);
+    const metrics = buildMetrics(call);
     const report = await resultPrinter(call, "given");
     const targets = await findTargets(call, call.args);
     if (targets.found.length + targets.errors.length === 0) {
@@ -77,7 +77,7 @@ export const autoscale = command({
 });
 
 /** @throws CommandError if the flags are invalid */
-function metricsOf({ flags }: AutoscaleCall): object[] {
+function buildMetrics({ flags }: AutoscaleCall): object[] {
   const { min, max, cpu, memory } = flags;
   const percent = flags["cpu-percent"];
   if (max < 1) {
@@ -97,8 +97,8 @@ function metricsOf({ flags }: AutoscaleCall): object[] {
   });
   return [
     ...(percent > 0 ? [metric("cpu", { type: "Utilization", averageUtilization: percent })] : []),
-    ...(cpu === "" ? [] : [metric("cpu", targetOf(cpu, "cpu", "m"))]),
-    ...(memory === "" ? [] : [metric("memory", targetOf(memory, "memory", "Mi"))]),
+    ...(cpu === "" ? [] : [metric("cpu", parseTarget(cpu, "cpu", "m"))]),
+    ...(memory === "" ? [] : [metric("memory", parseTarget(memory, "memory", "Mi"))]),
   ];
 }
 
@@ -106,7 +106,7 @@ function metricsOf({ flags }: AutoscaleCall): object[] {
  * Parses "70%", "500m", or "500" in the resource's default unit.
  * @throws CommandError
  */
-function targetOf(given: string, resource: string, unit: string): object {
+function parseTarget(given: string, resource: string, unit: string): object {
   const value = given.trim();
   if (value.endsWith("%")) {
     const percent = value.slice(0, -1);

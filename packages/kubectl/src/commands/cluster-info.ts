@@ -17,13 +17,13 @@ export const clusterInfo = command({
     print(`Kubernetes control plane is running at ${context.server}\n`);
     for (const service of items) {
       print(
-        `${service.metadata.labels?.["kubernetes.io/name"] || service.metadata.name} is running at ${addressOf(service, context.server)}\n`,
+        `${service.metadata.labels?.["kubernetes.io/name"] || service.metadata.name} is running at ${formatServiceAddress(service, context.server)}\n`,
       );
     }
   },
 });
 
-function addressOf({ metadata, spec, status }: Service, server: string): string {
+function formatServiceAddress({ metadata, spec, status }: Service, server: string): string {
   const ports = spec?.ports ?? [];
   const [balancer] = status?.loadBalancer?.ingress ?? [];
   if (balancer) {

@@ -45,7 +45,7 @@ export const remove = command({
   flags: FLAGS,
   async run(call) {
     const { flags, server, env } = call;
-    const graceSeconds = graceOf(call);
+    const graceSeconds = resolveGracePeriod(call);
     if (flags.raw !== "") {
       const [body] = !hasFileArguments(flags) ? [] : await readTexts(env, flags);
       return call.print(
@@ -64,7 +64,7 @@ export const remove = command({
               ? undefined
               : await deleteObject(server, each, { ...flags, graceSeconds }),
         });
-        call.print(messageOf(call, each, graceSeconds));
+        call.print(formatDeletedMessage(call, each, graceSeconds));
       } catch (error) {
         if (!(ignoresMissing(call) && isNotFound(error))) {
           errors.push(withSource(error, "deleting", each.source));
@@ -88,7 +88,7 @@ function ignoresMissing(call: DeleteCall): boolean {
   return flags.all || flags.selector !== "" || flags["field-selector"] !== "";
 }
 
-function graceOf({ flags, printErr }: DeleteCall): number {
+function resolveGracePeriod({ flags, printErr }: DeleteCall): number {
   if (flags.output !== "" && flags.output !== "name") {
     throw new CommandError(`unexpected -o output mode: ${flags.output}. We only support '-o name'`);
   }
@@ -143,7 +143,7 @@ async function targets(call: DeleteCall): Promise<{ found: ResourceInfo[]; error
   };
 }
 
-function messageOf(
+function formatDeletedMessage(
   { flags }: DeleteCall,
   { kind, name, namespace }: ResourceInfo,
   graceSeconds: number,

@@ -45,7 +45,7 @@ export const diff = command({
         if (isNotFound(error)) return undefined;
         throw error;
       });
-      const [before, after] = textsOf(live, await applied(call, each, live));
+      const [before, after] = renderForDiff(live, await applied(call, each, live));
       const changes = unifiedDiff(before, after);
       if (changes === "") continue;
 
@@ -98,7 +98,7 @@ function applied(
  * Returns both objects as YAML. Secret values are masked, so that the diff only shows which ones
  * changed.
  */
-function textsOf(live: KubeObject | undefined, merged: KubeObject): [string, string] {
+function renderForDiff(live: KubeObject | undefined, merged: KubeObject): [string, string] {
   const both = [live, merged].map((object) => {
     if (!object) return undefined;
     const { managedFields: _, ...metadata } = object.metadata;

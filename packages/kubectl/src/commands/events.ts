@@ -36,7 +36,7 @@ export const events = command({
   async run(call) {
     const { flags, namespace, kinds, server, print, printErr } = call;
     const allNamespaces = flags["all-namespaces"];
-    const selection = { fieldSelector: await fieldsOf(call) };
+    const selection = { fieldSelector: await buildFieldSelector(call) };
     const types = flags.types.map((type) => type.toLowerCase());
     if (types.some((type) => type !== "normal" && type !== "warning")) {
       throw new CommandError("valid --types are Normal or Warning");
@@ -67,7 +67,9 @@ export const events = command({
     )) {
       found.push(...(items ?? []));
     }
-    const shown = found.filter(isSelected).toSorted((a, b) => timeOf(a) - timeOf(b));
+    const shown = found
+      .filter(isSelected)
+      .toSorted((a, b) => getEventTimeMs(a) - getEventTimeMs(b));
 
     if (shown.length === 0) {
       return printErr(
@@ -91,7 +93,7 @@ const withKind = (event: Event): Event => ({ kind: "Event", apiVersion: "v1", ..
  * Returns the field selector for the events about the object that --for names.
  * @throws CommandError
  */
-async function fieldsOf({ flags, kinds }: EventsCall): Promise<string> {
+async function buildFieldSelector({ flags, kinds }: EventsCall): Promise<string> {
   if (flags.for === "") return "";
   const [type = "", name, ...more] = flags.for.split("/");
   if (name === undefined) throw new CommandError("--for must be in resource/name form");
@@ -102,7 +104,7 @@ async function fieldsOf({ flags, kinds }: EventsCall): Promise<string> {
   return `involvedObject.kind=${kind.kind},involvedObject.apiVersion=${getApiVersion(kind)},involvedObject.name=${name}`;
 }
 
-const timeOf = ({ series, lastTimestamp, eventTime }: Event): number =>
+const getEventTimeMs = ({ series, lastTimestamp, eventTime }: Event): number =>
   Date.parse((series?.lastObservedTime ?? lastTimestamp ?? eventTime) || "0001-01-01T00:00:00Z");
 
 /**

@@ -150,7 +150,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
   const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
     ports: numbers.flatMap((number, at) =>
-      portsOf(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags),
+      buildPorts(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags),
     ),
     selector,
     ...(flags["cluster-ip"] === "" ? {} : { clusterIP: flags["cluster-ip"] }),
@@ -177,7 +177,7 @@ interface DeclaredPort {
 }
 
 /** A port that the containers use with several protocols becomes several ports of the service. */
-function portsOf(
+function buildPorts(
   number: string,
   name: string,
   declared: readonly DeclaredPort[],

@@ -46,9 +46,9 @@ export const logs = command({
   async run(call) {
     const { flags } = call;
     const pods = await podsFor(call);
-    const query = queryOf(call);
+    const query = buildQuery(call);
     const sources = pods.flatMap((pod) =>
-      containersOf(call, pod).map((container) => ({ pod, container })),
+      selectContainers(call, pod).map((container) => ({ pod, container })),
     );
     if (flags.follow && sources.length > flags["max-log-requests"]) {
       throw new CommandError(
@@ -113,7 +113,7 @@ function check({ flags, args }: LogsCall): void {
   if (flags.tail < -1) throw new CommandError("--tail must be greater than or equal to -1");
 }
 
-function queryOf({ flags, given }: LogsCall): Query {
+function buildQuery({ flags, given }: LogsCall): Query {
   const tail = flags.selector !== "" && !given("tail") ? LINES_WITH_SELECTOR : flags.tail;
   return {
     follow: flags.follow || undefined,
@@ -126,7 +126,7 @@ function queryOf({ flags, given }: LogsCall): Query {
   };
 }
 
-function containersOf({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
+function selectContainers({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   if (flags["all-containers"]) {
     return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);

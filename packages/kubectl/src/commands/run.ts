@@ -64,7 +64,7 @@ export const run = command({
     }
     check(call, attach);
     const report = await resultPrinter(call, "given");
-    const pod = await send(call, "pods", overridden(podOf(call, name), flags.overrides));
+    const pod = await send(call, "pods", overridden(buildPod(call, name), flags.overrides));
     if (flags.expose) report(await send(call, "services", serviceFor(call, name)), "created");
     if (!attach) return report(pod, "created");
     try {
@@ -105,7 +105,7 @@ function check({ flags, path }: RunCall, attach: boolean): void {
   }
 }
 
-function podOf({ args, flags }: RunCall, name: string): KubeObject {
+function buildPod({ args, flags }: RunCall, name: string): KubeObject {
   const words = args.slice(1);
   const labels = flags.labels === "" ? { run: name } : parseLabels(flags.labels);
   const annotations = Object.fromEntries(
@@ -168,7 +168,7 @@ async function send(call: RunCall, resource: string, object: KubeObject): Promis
   });
 }
 
-const selectionOf = async (
+const buildPodQuery = async (
   { kinds, namespace }: RunCall,
   name: string,
 ): Promise<ResourceQuery> => ({
@@ -183,7 +183,7 @@ const selectionOf = async (
  */
 async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
-  const requested = await selectionOf(call, metadata.name);
+  const requested = await buildPodQuery(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
   const phaseOf = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
 

@@ -157,7 +157,7 @@ const pod = command({
       if (flags.containers) {
         return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
       }
-      return [{ names, usage: sumOf(containers.map(({ usage }) => usage)) }];
+      return [{ names, usage: sumResourceLists(containers.map(({ usage }) => usage)) }];
     });
     const head = [
       ...(allNamespaces ? ["NAMESPACE"] : []),
@@ -174,14 +174,15 @@ const pod = command({
 
     if (flags.sum) {
       const empty = Array<string>(head.length - 2).fill("");
-      const total = sumOf(lines.map(({ usage }) => usage));
+      const total = sumResourceLists(lines.map(({ usage }) => usage));
       rows.push([...empty, "________", "________"], [...empty, cpu(total), memory(total)]);
     }
     printRows(call, head, rows);
   },
 });
 
-const sumOf = (lists: readonly ResourceList[]): ResourceList => lists.reduce(addResourceLists, {});
+const sumResourceLists = (lists: readonly ResourceList[]): ResourceList =>
+  lists.reduce(addResourceLists, {});
 
 /**
  * @throws CommandError if there are pods, since their metrics are then missing or not available yet

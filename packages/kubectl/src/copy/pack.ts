@@ -16,21 +16,21 @@ export async function* packFiles(
   name: string,
 ): AsyncGenerator<Uint8Array> {
   const entries: TarEntry[] = [];
-  for await (const entry of entriesOf(files, path, name)) entries.push(entry);
+  for await (const entry of walkTarEntries(files, path, name)) entries.push(entry);
   const archive = await writeTar(entries);
   for (let at = 0; at < archive.length; at += CHUNK_BYTES) {
     yield archive.subarray(at, at + CHUNK_BYTES);
   }
 }
 
-async function* entriesOf(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
+async function* walkTarEntries(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
   const names = await files.list(path);
   if (names) {
     // Non-empty directories are created implicitly.
     if (names.length === 0) {
       yield { name, type: "directory", mode: DIRECTORY_MODE, content: new Uint8Array() };
     }
-    for (const inner of names) yield* entriesOf(files, `${path}/${inner}`, `${name}/${inner}`);
+    for (const inner of names) yield* walkTarEntries(files, `${path}/${inner}`, `${name}/${inner}`);
     return;
   }
   const content = await files.read(path);

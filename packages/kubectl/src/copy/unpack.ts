@@ -21,7 +21,7 @@ export async function unpack(
   chunks: readonly Uint8Array[],
   { from, to, instead, printErr }: UnpackOptions,
 ): Promise<void> {
-  const prefix = partsOf(from).join("/");
+  const prefix = splitPath(from).join("/");
   let hasLink = false;
   for (const { name, type, content, target } of await readTar(concatBytes(chunks))) {
     if (!name.startsWith(prefix)) throw new CommandError("tar contents corrupted");
@@ -50,7 +50,7 @@ export async function unpack(
 }
 
 /** Returns a path's segments as tar writes them: without a leading slash or leading "..". */
-function partsOf(path: string): string[] {
+function splitPath(path: string): string[] {
   const parts: string[] = [];
   for (const part of path.split("/")) {
     if (part === "..") {

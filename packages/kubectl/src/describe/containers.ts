@@ -166,13 +166,13 @@ function environment(out: Description, container: Container, pod: Pod | undefine
       out.line(
         3,
         `${name}:`,
-        `${fieldOf(pod, fieldRef.fieldPath)} (${fieldRef.apiVersion}:${fieldRef.fieldPath})`,
+        `${resolveFieldRef(pod, fieldRef.fieldPath)} (${fieldRef.apiVersion}:${fieldRef.fieldPath})`,
       );
     } else if (resourceFieldRef) {
       out.line(
         3,
         `${name}:`,
-        `${resourceOf(container, resourceFieldRef)} (${resourceFieldRef.resource})`,
+        `${resolveResourceFieldRef(container, resourceFieldRef)} (${resourceFieldRef.resource})`,
       );
     } else if (secretKeyRef) {
       out.line(
@@ -195,7 +195,7 @@ function environment(out: Description, container: Container, pod: Pod | undefine
 /**
  * The value of a field such as metadata.name or metadata.labels['app'], as the container sees it.
  */
-function fieldOf(pod: Pod | undefined, path: string): string {
+function resolveFieldRef(pod: Pod | undefined, path: string): string {
   if (!pod) return "";
   const [, map, key] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path) ?? [];
   if (key !== undefined) return pod.metadata[map as "labels"]?.[key] ?? "";
@@ -210,7 +210,7 @@ function fieldOf(pod: Pod | undefined, path: string): string {
   return FIELDS[path] ?? "";
 }
 
-function resourceOf(
+function resolveResourceFieldRef(
   container: Container,
   { resource, divisor }: { resource: string; divisor?: string },
 ): string {

@@ -6,7 +6,7 @@ export function describeEvents(out: Description, events: readonly Event[]): void
   out.line(0, "Events:");
   out.line(1, "Type", "Reason", "Age", "From", "Message");
   out.line(1, "----", "------", "----", "----", "-------");
-  for (const event of [...events].sort((a, b) => timeOf(a) - timeOf(b))) {
+  for (const event of [...events].sort((a, b) => getEventTimeMs(a) - getEventTimeMs(b))) {
     const { involvedObject, message = "", reportingComponent, source } = event;
     const text = message.trim();
     const field = involvedObject?.fieldPath;
@@ -34,5 +34,5 @@ export function lastSeen(
   return count > 1 ? `${since(lastTimestamp)} (x${count} over ${first})` : first;
 }
 
-const timeOf = ({ lastTimestamp }: Event): number =>
+const getEventTimeMs = ({ lastTimestamp }: Event): number =>
   lastTimestamp ? Date.parse(lastTimestamp) : 0;

@@ -27,7 +27,7 @@ export async function describe(
   const out = new Description(env.clock.now());
   const read = reader(server);
   await describer.describe(object, out, read);
-  if (showEvents && describer.events !== false) describeEvents(out, await eventsOf(read, found));
+  if (showEvents && describer.events !== false) describeEvents(out, await fetchEvents(read, found));
   return String(out);
 }
 
@@ -41,7 +41,7 @@ export const reader = (server: Server): Reader => ({
     (await server.request<{ items?: T[] | null }>(path, { query })).items ?? [],
 });
 
-async function eventsOf(
+async function fetchEvents(
   read: Reader,
   { kind, namespace, name, object }: ResourceInfo,
 ): Promise<Event[]> {

@@ -14,7 +14,7 @@ import { names } from "./workloads.ts";
 
 const MAX_ENDPOINTS = 3;
 
-const slicesOf = (
+const fetchEndpointSlices = (
   read: Reader,
   namespace: string | undefined,
   service: string | undefined,
@@ -68,7 +68,7 @@ export const service = describer<Service>({
         .join(", "),
     );
 
-    const slices = await slicesOf(read, metadata.namespace, metadata.name);
+    const slices = await fetchEndpointSlices(read, metadata.namespace, metadata.name);
     for (const { name = "", port, protocol, targetPort, appProtocol, nodePort } of spec?.ports ??
       []) {
       out.line(0, "Port:", orUnset(name), `${port}/${protocol}`);
@@ -155,7 +155,7 @@ async function backendText(
   const port = found.spec?.ports?.findLast((each) =>
     number ? each.port === number : each.name === name,
   );
-  return `${shown} (${endpointsText(await slicesOf(read, namespace, target.name), port?.name ?? "")})`;
+  return `${shown} (${endpointsText(await fetchEndpointSlices(read, namespace, target.name), port?.name ?? "")})`;
 }
 
 export const ingress = describer<Ingress>({

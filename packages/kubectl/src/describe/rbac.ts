@@ -57,12 +57,12 @@ export function compactRules(rules: readonly PolicyRule[]): (SimpleRule & { reso
   return [...same.values()]
     .filter((all) => isNonEmpty(all))
     .map((all) => ({ ...all[0], verbs: [...new Set(all.flatMap(({ verbs }) => verbs))] }))
-    .sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1))
+    .sort((a, b) => (getSortKey(a) < getSortKey(b) ? -1 : 1))
     .map((rule) => ({ ...rule, resource: shownResource(rule) }));
 }
 
 /** Upstream sorts the rules by the text of their Go structs, in which the verbs come first. */
-function orderOf({ verbs, group, resource, names, url }: SimpleRule): string {
+function getSortKey({ verbs, group, resource, names, url }: SimpleRule): string {
   const about =
     url === "" ? `APIGroups:[${group}],Resources:[${resource}]` : "APIGroups:[],Resources:[]";
   return `Verbs:[${verbs.join(" ")}],${about},ResourceNames:[${names.join(" ")}],NonResourceURLs:[${url}]`;

@@ -47,13 +47,14 @@ function inside(schema: Schema, document: Document): Schema | undefined {
     : target;
 }
 
-function typeOf(schema: Schema, document: Document): string {
+function formatType(schema: Schema, document: Document): string {
   const next = inside(schema, document);
   // A quantity may be a string or a number, which the old format doesn't show.
   const type = schema.type ?? schema.oneOf?.[0]?.type ?? "";
   if (!next) return schema.properties ? "Object" : type === "object" ? "map[string]" : type;
   return (
-    (schema.items ? "[]" : getValuesSchema(schema) ? "map[string]" : "") + typeOf(next, document)
+    (schema.items ? "[]" : getValuesSchema(schema) ? "map[string]" : "") +
+    formatType(next, document)
   );
 }
 
@@ -84,7 +85,7 @@ export function explainOpenApiV2(
   }
   const name = path.at(-1);
   const label = target.properties ? "RESOURCE:" : "FIELD:   ";
-  const title = name === undefined ? "" : `${label} ${name} <${typeOf(found, document)}>\n\n`;
+  const title = name === undefined ? "" : `${label} ${name} <${formatType(found, document)}>\n\n`;
   const description = texts.flatMap((text, at) =>
     text === "" ? [] : [...(at > 0 ? [""] : []), ...wrapped(text, WIDTH - TEXT_INDENT)],
   );
@@ -117,7 +118,7 @@ function fieldList(
   return Object.entries(schema.properties ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, field]) => {
-      const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>`;
+      const head = `${" ".repeat(indent)}${name}\t<${formatType(field, document)}>`;
       if (recursive) {
         return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
       }

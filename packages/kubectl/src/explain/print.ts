@@ -42,7 +42,9 @@ export function explainField(
   if (name === undefined) {
     const fields = fieldList(schema, document, recursive, 1, new Set());
     const text = indented(wrapWords(descriptions(target, document) || "<empty>", WIDTH - 2), 4);
-    const docs = target.externalDocs ? `\nEXTERNAL DOCS:\n${docsOf(target.externalDocs, 4)}` : "";
+    const docs = target.externalDocs
+      ? `\nEXTERNAL DOCS:\n${formatExternalDocs(target.externalDocs, 4)}`
+      : "";
     return `DESCRIPTION:\n${text}\n${docs}${fields === "" ? "" : `FIELDS:\n${fields}`}`;
   }
   const field = target.properties?.[name];
@@ -108,7 +110,7 @@ function fieldText(
     indent + 2,
   );
   const docs = field.externalDocs
-    ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field.externalDocs, indent + 4)}`
+    ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${formatExternalDocs(field.externalDocs, indent + 4)}`
     : "";
   return `${head}${text}\n${docs}\n`;
 }
@@ -119,7 +121,10 @@ function valuesText({ enum: values }: Schema, indent: number): string {
   return `\n${" ".repeat(indent)}enum: ${shown.join(", ")}${values.length > MAX_VALUES ? ", ...." : ""}`;
 }
 
-function docsOf({ description, url }: NonNullable<Schema["externalDocs"]>, indent: number): string {
+function formatExternalDocs(
+  { description, url }: NonNullable<Schema["externalDocs"]>,
+  indent: number,
+): string {
   const text = description
     ? `${indented(wrapWords(description, WIDTH + 2 - indent), indent)}\n`
     : "";

@@ -27,7 +27,7 @@ export const bool = (help: string, short?: string, initial = false): Flag<boolea
   short,
   shown: String(initial),
   bare: "true",
-  parse: boolOf,
+  parse: parseBool,
 });
 
 export const text = (help: string, short?: string, initial = ""): Flag<string> => ({
@@ -42,7 +42,7 @@ export const int = (help: string, initial = 0): Flag<number> => ({
   initial,
   help,
   shown: String(initial),
-  parse: intOf,
+  parse: parseInteger,
 });
 
 /** A duration in milliseconds, such as 5m30s. */
@@ -71,13 +71,13 @@ export const repeated = (help: string, short?: string): Flag<readonly string[]> 
   parse: (value, before = []) => [...before, value],
 });
 
-function boolOf(value: string): boolean {
+function parseBool(value: string): boolean {
   if (/^(1|t|T|true|TRUE|True)$/.test(value)) return true;
   if (/^(0|f|F|false|FALSE|False)$/.test(value)) return false;
   throw new Error(`strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`);
 }
 
-function intOf(value: string): number {
+function parseInteger(value: string): number {
   if (!/^[-+]?\d+$/.test(value)) {
     throw new Error(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
   }

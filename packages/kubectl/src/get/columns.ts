@@ -17,7 +17,7 @@ const MORE_FORMATS = ["custom-columns", "custom-columns-file", "wide"];
  * @throws CommandError
  */
 export async function objectPrinter({ flags, env }: GetCall): Promise<Print> {
-  const columns = await columnsOf(flags.output, flags.template, env.files);
+  const columns = await readCustomColumns(flags.output, flags.template, env.files);
   if (!columns) return createPrinter(flags, env.files, MORE_FORMATS);
   const writer = new TabWriter(TABLE);
   let headers = flags["no-headers"] ? "" : columnHeaders(columns);
@@ -32,7 +32,7 @@ export async function objectPrinter({ flags, env }: GetCall): Promise<Print> {
   };
 }
 
-async function columnsOf(
+async function readCustomColumns(
   output: string,
   template: string,
   files: GetCall["env"]["files"],

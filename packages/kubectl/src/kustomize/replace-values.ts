@@ -10,7 +10,7 @@ import { isSelected } from "./select.ts";
 const DEFAULT_PATH = "metadata.name";
 
 /** Splits "spec.containers.[name=web].image" at dots outside brackets. */
-const partsOf = (path: string): string[] =>
+const splitFieldPath = (path: string): string[] =>
   (path.match(/(?:\[[^\]]*\]|\\\.|[^.])+/g) ?? []).map((part) =>
     part.replaceAll("\\.", ".").replace(/^\[([^=\]]*)\]$/, "$1"),
   );
@@ -47,7 +47,7 @@ function findFields(
   });
 }
 
-const textOf = ({ kind = "", name = "", namespace }: Selector): string =>
+const formatSelector = ({ kind = "", name = "", namespace }: Selector): string =>
   `${kind}.[noVer].[noGrp]/${name || "[noName]"}.${namespace || "[noNs]"}`;
 
 function sourceValue(
@@ -59,21 +59,21 @@ function sourceValue(
   const found = resources.filter((one) => isSelected(one, source));
   if (!isNonEmpty(found)) {
     throw new CommandError(
-      `nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
+      `nothing selected by ${formatSelector(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
     );
   }
   if (found.length > 1) {
     throw new CommandError(
-      `multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
+      `multiple matches for selector ${formatSelector(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
     );
   }
 
   const path = source.fieldPath || DEFAULT_PATH;
-  const [field] = findFields(found[0].object, partsOf(path), false);
+  const [field] = findFields(found[0].object, splitFieldPath(path), false);
   const value = field?.parent[field.key];
   if (value === undefined || value === null) {
     throw new CommandError(
-      `fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`,
+      `fieldPath \`${path}\` is missing for replacement source ${formatSelector(source)}`,
     );
   }
 
@@ -98,7 +98,7 @@ export function replaceValues(resources: readonly Resource[], replacement: Repla
         continue;
       }
       for (const path of fieldPaths) {
-        const fields = findFields(one.object, partsOf(path), options.create ?? false);
+        const fields = findFields(one.object, splitFieldPath(path), options.create ?? false);
         const verb = options.create ? "find or create" : "find";
         if (fields.length === 0) {
           throw new CommandError(

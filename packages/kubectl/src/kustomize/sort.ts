@@ -39,7 +39,7 @@ function rank(kind: string): number {
 }
 
 /** Empty groups and names sort last. */
-const keyOf = ({ group, version, kind, now }: Resource): string =>
+const getSortKey = ({ group, version, kind, now }: Resource): string =>
   [
     `${group || "~G"}_${version || "~V"}_${kind || "~K"}`,
     now.namespace || "~X",
@@ -49,4 +49,6 @@ const keyOf = ({ group, version, kind, now }: Resource): string =>
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 export const byKind = (resources: readonly Resource[]): Resource[] =>
-  resources.toSorted((a, b) => rank(a.kind) - rank(b.kind) || compare(keyOf(a), keyOf(b)));
+  resources.toSorted(
+    (a, b) => rank(a.kind) - rank(b.kind) || compare(getSortKey(a), getSortKey(b)),
+  );

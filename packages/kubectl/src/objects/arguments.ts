@@ -37,10 +37,10 @@ export function readArguments(given: readonly string[]): Named {
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get resource resource/<resource_name>'",
     );
   }
-  return { types: [], names: [], pairs: args.map(pairOf) };
+  return { types: [], names: [], pairs: args.map(parseTypeAndName) };
 }
 
-function pairOf(arg: string): { type: string; name: string } {
+function parseTypeAndName(arg: string): { type: string; name: string } {
   const [type = "", name = "", ...more] = arg.split("/");
   if (more.length > 0) {
     throw new CommandError("arguments in resource/name form may not have more than one slash");

@@ -51,7 +51,7 @@ export async function readFiles(
   for (const { source, text } of await readTexts(env, options)) {
     for (const document of splitDocuments(text)) {
       try {
-        for (const object of objectsOf(document, source)) {
+        for (const object of parseDocumentObjects(document, source)) {
           found.push(
             inNamespace(await recognized(kinds, object, source), namespace, explicitNamespace),
           );
@@ -130,9 +130,9 @@ export async function readTexts(
  * @throws CommandError
  */
 export const parseObjects = ({ source, text }: Text): KubeObject[] =>
-  splitDocuments(text).flatMap((document) => objectsOf(document, source));
+  splitDocuments(text).flatMap((document) => parseDocumentObjects(document, source));
 
-function objectsOf(document: string, source: string): KubeObject[] {
+function parseDocumentObjects(document: string, source: string): KubeObject[] {
   const tree = parse(document, source);
   return tree === null ? [] : objectsIn(tree, source);
 }

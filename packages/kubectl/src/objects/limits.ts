@@ -6,9 +6,9 @@ import { CommandError } from "../errors.ts";
  * @throws CommandError
  */
 export const parseLimits = (text: string): Record<string, string> =>
-  text === "" ? {} : Object.fromEntries(text.split(",").map(limitOf));
+  text === "" ? {} : Object.fromEntries(text.split(",").map(parseLimit));
 
-function limitOf(statement: string): [string, string] {
+function parseLimit(statement: string): [string, string] {
   const [key = "", value, ...more] = statement.split("=");
   if (value === undefined || more.length > 0) {
     throw new CommandError(`Invalid argument syntax ${statement}, expected <resource>=<value>`);

@@ -5,7 +5,7 @@ import { quote } from "../print/go-text.ts";
 /** The annotation that names a pod's default container. */
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
-const namesOf = (containers: readonly { name: string }[] | undefined, suffix = ""): string[] =>
+const listNames = (containers: readonly { name: string }[] | undefined, suffix = ""): string[] =>
   (containers ?? []).map(({ name }) => name + suffix);
 
 export const hasSeveral = ({ spec }: Pod): boolean =>
@@ -13,11 +13,11 @@ export const hasSeveral = ({ spec }: Pod): boolean =>
   Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
 
 /** "web, debugger (ephem), setup (init)" */
-const listOf = ({ spec }: Pod): string =>
+const formatContainerNames = ({ spec }: Pod): string =>
   [
-    ...namesOf(spec?.containers),
-    ...namesOf(spec?.ephemeralContainers, " (ephem)"),
-    ...namesOf(spec?.initContainers, " (init)"),
+    ...listNames(spec?.containers),
+    ...listNames(spec?.ephemeralContainers, " (ephem)"),
+    ...listNames(spec?.initContainers, " (init)"),
   ].join(", ");
 
 /**
@@ -34,15 +34,17 @@ export function resolveContainer(
   const name = requested || metadata.annotations?.[DEFAULT_CONTAINER] || "";
   if (name === "") {
     const first = spec.containers[0]!.name;
-    if (hasSeveral(pod)) notify(`Defaulted container ${quote(first)} out of: ${listOf(pod)}\n`);
+    if (hasSeveral(pod)) {
+      notify(`Defaulted container ${quote(first)} out of: ${formatContainerNames(pod)}\n`);
+    }
     return first;
   }
   const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap(
-    (containers) => namesOf(containers),
+    (containers) => listNames(containers),
   );
   if (!all.includes(name)) {
     throw new CommandError(
-      `container ${name} is not valid for pod ${metadata.name} out of: ${listOf(pod)}`,
+      `container ${name} is not valid for pod ${metadata.name} out of: ${formatContainerNames(pod)}`,
     );
   }
   return name;

@@ -14,14 +14,18 @@ export interface PortPair {
  * @throws CommandError
  */
 export function portsOfPod(requested: readonly string[], pod: Pod): PortPair[] {
-  const declared = containersOf(pod).flatMap(({ ports = [] }) =>
+  const declared = listContainers(pod).flatMap(({ ports = [] }) =>
     ports.map(({ containerPort, protocol }) => ({ port: containerPort, protocol })),
   );
   return requested.map((text) => {
     const [local, remote] = split(text);
     if (remote === "") throw new CommandError("remote port cannot be empty");
     const port = isNumber(remote) ? Number(remote) : namedPort(pod, remote);
-    return pairOf(text, local === remote ? String(port) : local, checked(port, remote, declared));
+    return parsePortPair(
+      text,
+      local === remote ? String(port) : local,
+      checked(port, remote, declared),
+    );
   });
 }
 
@@ -54,7 +58,7 @@ export function portsOfService(
         : isNumber(String(targetPort))
           ? Number(targetPort)
           : namedPort(pod, String(targetPort));
-    return pairOf(text, local === remote ? String(port) : local, target);
+    return parsePortPair(text, local === remote ? String(port) : local, target);
   });
 }
 
@@ -65,13 +69,13 @@ function split(text: string): [local: string, remote: string] {
   return hasLength(parts, 2) ? parts : [beforeFirst(text, ":"), beforeFirst(text, ":")];
 }
 
-const containersOf = ({ spec }: Pod): Container[] => [
+const listContainers = ({ spec }: Pod): Container[] => [
   ...spec.containers,
   ...(spec.initContainers ?? []),
 ];
 
 function namedPort(pod: Pod, name: string): number {
-  const found = containersOf(pod)
+  const found = listContainers(pod)
     .flatMap(({ ports = [] }) => ports)
     .find((port) => port.name === name);
   if (!found) {
@@ -97,7 +101,7 @@ function checked(
 
 const MAX_PORT = 65_535;
 
-function pairOf(text: string, local: string, remote: number): PortPair {
+function parsePortPair(text: string, local: string, remote: number): PortPair {
   if (text.split(":").length > 2) throw new CommandError(`invalid port format '${text}'`);
   const number = local === "" ? 0 : Number(local);
   if (!isNumber(local || "0") || number < 0 || number > MAX_PORT) {

@@ -51,9 +51,9 @@ export const columnHeaders = (columns: readonly CustomColumn[]): string =>
   `${columns.map(({ header }) => header).join("\t")}\n`;
 
 export const columnCells = (columns: readonly CustomColumn[], object: unknown): string =>
-  `${columns.map(({ path }) => cellOf(findAll(path, object))).join("\t")}\n`;
+  `${columns.map(({ path }) => formatCell(findAll(path, object))).join("\t")}\n`;
 
-function cellOf(found: readonly unknown[][]): string {
+function formatCell(found: readonly unknown[][]): string {
   const values = found.flat().map((value) => escapeTerminal(goText(value)));
   return (found[0]?.length ? values : ["<none>", ...values]).join(",");
 }

@@ -54,7 +54,7 @@ export class TabWriter {
     const hasCell = (at: number) => at < to && lines[at]?.[column + 1] !== undefined;
     for (let at = from; at < to; ) {
       if (!hasCell(at)) {
-        out.push(lineOf(lines[at++]!, widths));
+        out.push(formatLine(lines[at++]!, widths));
         continue;
       }
       let end = at;
@@ -67,21 +67,24 @@ export class TabWriter {
 
   private width(column: number, lines: readonly string[][]): number {
     const { minWidth, padding, remember } = this.layout;
-    const needed = Math.max(minWidth, ...lines.map((line) => lengthOf(line[column]!) + padding));
+    const needed = Math.max(
+      minWidth,
+      ...lines.map((line) => countCodePoints(line[column]!) + padding),
+    );
     if (!remember) return needed;
     return (this.rememberedWidths[column] = Math.max(needed, this.rememberedWidths[column] ?? 0));
   }
 }
 
-const lineOf = (cells: readonly string[], widths: readonly number[]): string =>
+const formatLine = (cells: readonly string[], widths: readonly number[]): string =>
   cells
     .map((cell, at) =>
-      widths[at] !== undefined ? cell + " ".repeat(widths[at] - lengthOf(cell)) : cell,
+      widths[at] !== undefined ? cell + " ".repeat(widths[at] - countCodePoints(cell)) : cell,
     )
     .join("");
 
 /** Counts code points rather than UTF-16 units. */
-const lengthOf = (text: string): number =>
+const countCodePoints = (text: string): number =>
   /[\ud800-\udbff]/.test(text) ? [...text].length : text.length;
 
 /** Aligns a standalone text, such as a description. */

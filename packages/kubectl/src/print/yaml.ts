@@ -15,9 +15,11 @@ export function yamlText(value: unknown): string {
 }
 
 const isEmpty = (value: unknown): boolean =>
-  Array.isArray(value) ? value.length === 0 : isObject(value) && membersOf(value).length === 0;
+  Array.isArray(value)
+    ? value.length === 0
+    : isObject(value) && listSortedMembers(value).length === 0;
 
-const membersOf = (value: object): [string, unknown][] =>
+const listSortedMembers = (value: object): [string, unknown][] =>
   Object.entries(value)
     .filter(([, member]) => member !== undefined)
     .sort(([a], [b]) => compareKeys(a, b));
@@ -28,7 +30,7 @@ function block(value: object, indent: number): string {
   if (Array.isArray(value)) {
     return value.map((item) => `\n${space}-${inItem(item, indent)}`).join("");
   }
-  return membersOf(value)
+  return listSortedMembers(value)
     .map(([key, member]) => {
       const head = `${space}${keyText(key)}:`;
       return `\n${head}${inMember(member, indent, head.length)}`;
@@ -168,7 +170,7 @@ function doubleQuoted(text: string, indent: number, column: number): string {
   for (const [i, char] of chars.entries()) {
     let piece = char;
     if (char === '"' || char === "\\" || char === "\n" || char === "\ufeff" || hasSpecial(char)) {
-      piece = `\\${escapeOf(char)}`;
+      piece = `\\${escapeCharacter(char)}`;
     } else if (char === " " && !spaces && at > WIDTH && i > 0 && i < chars.length - 1) {
       piece = `\n${" ".repeat(indent)}${chars[i + 1] === " " ? "\\" : ""}`;
       at = indent - piece.length;
@@ -180,7 +182,7 @@ function doubleQuoted(text: string, indent: number, column: number): string {
   return `${out}"`;
 }
 
-function escapeOf(char: string): string {
+function escapeCharacter(char: string): string {
   const known = ESCAPES[char];
   if (known !== undefined) return known;
   const code = char.codePointAt(0)!;

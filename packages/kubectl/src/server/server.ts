@@ -57,7 +57,7 @@ export class Server {
    * @throws ApiError
    */
   async requestText(path: string, request: RequestOptions = {}): Promise<string> {
-    return textOf(await this.open(path, request));
+    return readText(await this.open(path, request));
   }
 
   /**
@@ -96,7 +96,7 @@ export class Server {
     );
     this.showWarnings(response.headers["warning"]);
     if (response.status >= 200 && response.status < 300) return response;
-    throw failure(response.status, await textOf(response), method, path);
+    throw failure(response.status, await readText(response), method, path);
   }
 
   /**
@@ -157,7 +157,7 @@ export class Server {
   }
 }
 
-async function textOf({ body }: HttpResponse): Promise<string> {
+async function readText({ body }: HttpResponse): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
   for await (const chunk of body) text += decoder.decode(chunk, { stream: true });

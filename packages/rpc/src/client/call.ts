@@ -92,7 +92,7 @@ export const isUnsent = (error: unknown): boolean =>
   error instanceof RpcError && error.cause instanceof UnsentError;
 
 /** Returns the custom metadata, without the headers reserved by HTTP/2 and gRPC. */
-const metadataOf = (headers: Headers): Metadata =>
+const extractMetadata = (headers: Headers): Metadata =>
   Object.fromEntries(
     Object.entries(headers).filter(([name]) => !/^(:|grpc-|content-type$)/.test(name)),
   );
@@ -138,7 +138,7 @@ class ResponseReader implements StreamHandler {
         return new RpcError(
           code,
           decodeMessage(trailers["grpc-message"] ?? ""),
-          metadataOf(trailers),
+          extractMetadata(trailers),
         );
       }
       return this.deframer.empty

@@ -64,11 +64,11 @@ class GrpcJsConnection implements Connection {
     maxResponseBytes: number,
   ) {
     this.events = events;
-    this.target = targetOf(url);
+    this.target = resolveTarget(url);
     loadGrpcJs()
       .then((library) => {
         if (this.closed) return;
-        const credentials = credentialsOf(library, isSecure(url, tls), (socket) =>
+        const credentials = createSocketCredentials(library, isSecure(url, tls), (socket) =>
           this.adopt(socket, url, tls),
         );
         const options = { ...CHANNEL_OPTIONS, "grpc.max_receive_message_length": maxResponseBytes };
@@ -171,7 +171,7 @@ class GrpcJsConnection implements Connection {
 
   private errorOf({ code, details, metadata }: grpc.StatusObject): RpcError {
     if (!this.established && code === Code.UNAVAILABLE) {
-      const cause = connectErrorOf(details, this.target);
+      const cause = parseConnectError(details, this.target);
       this.close(cause);
       return unavailable(new UnsentError(cause));
     }
@@ -195,7 +195,7 @@ interface Target {
   release(): void;
 }
 
-function targetOf(url: URL): Target {
+function resolveTarget(url: URL): Target {
   if (url.protocol === "unix:") {
     const full = decodeURIComponent(url.pathname);
     const { path, release } = shortPath(full);
@@ -210,7 +210,7 @@ function targetOf(url: URL): Target {
  * Recovers Node's error, with its `code`, from "No connection established. Last error: Error:
  * connect ECONNREFUSED ...".
  */
-function connectErrorOf(details: string, target: Target): Error {
+function parseConnectError(details: string, target: Target): Error {
   const reason =
     /Last error: (?:Error: )?(.*?)(?:\. Resolution note:.*)?$/s.exec(details)?.[1] ?? details;
   return Object.assign(new Error(target.restorePath(reason)), {
@@ -222,7 +222,7 @@ function connectErrorOf(details: string, target: Target): Error {
  * Returns credentials that hand each connected socket to `adopt`. Those of grpc-js hide the socket,
  * take only some TLS options, and send IP addresses as server names, which RFC 6066 forbids.
  */
-function credentialsOf(
+function createSocketCredentials(
   library: GrpcJs,
   secure: boolean,
   adopt: (socket: Socket) => Promise<Socket>,

@@ -49,7 +49,7 @@ const contexts = new Map<string, SecureContext>();
  * Returns a cached SecureContext for these settings, because parsing certificates and keys takes as
  * much CPU time as the rest of a handshake.
  */
-function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
+function getSecureContext({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
   const id = [ca, cert, key, minVersion].map(String).join();
   const known = contexts.get(id);
   if (known) return known;
@@ -77,7 +77,7 @@ function openSocket(
 ): Socket {
   const connect = (address: { path: string } | { host: string; port: number }): Socket =>
     isSecure(url, tls)
-      ? connectTls({ ...tlsOptionsOf(url, tls), ...address })
+      ? connectTls({ ...buildTlsOptions(url, tls), ...address })
       : connectNet({ ...plain, ...address } as TcpNetConnectOpts);
   if (url.protocol !== "unix:") return connect({ host: getHost(url), port: getPort(url) });
   const full = decodeURIComponent(url.pathname);
@@ -90,16 +90,16 @@ function openSocket(
   return socket;
 }
 
-function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
+function buildTlsOptions(url: URL, tls: TlsOptions = {}): ConnectionOptions {
   const host = getHost(url);
   // RFC 6066 allows only host names here. The certificate is still checked against an IP address.
   const servername = tls.servername ?? (isIP(host) ? "" : host);
-  return { ...tls, secureContext: contextOf(tls), ALPNProtocols: ["h2"], servername };
+  return { ...tls, secureContext: getSecureContext(tls), ALPNProtocols: ["h2"], servername };
 }
 
 /** Starts the TLS handshake on a socket that is connected to the URL. */
 export const startTls = (socket: Socket, url: URL, tls: TlsOptions | undefined): Socket =>
-  connectTls({ ...tlsOptionsOf(url, tls), socket, host: getHost(url) || undefined });
+  connectTls({ ...buildTlsOptions(url, tls), socket, host: getHost(url) || undefined });
 
 /**
  * Connects a socket and calls `onData` with received data. `onData` must not retain the bytes,

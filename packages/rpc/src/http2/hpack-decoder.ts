@@ -103,7 +103,7 @@ export class HpackDecoder {
       }
 
       const [name, value] = entry;
-      bytes += sizeOf(entry);
+      bytes += getEntrySize(entry);
       if (bytes > this.limits.maxHeadersBytes) throwMalformed("the headers are too large");
       if (--left < 0) throwMalformed("too many headers");
 
@@ -130,7 +130,7 @@ export class HpackDecoder {
 
   private add(entry: Entry): void {
     this.table.push(entry);
-    this.tableBytes += sizeOf(entry);
+    this.tableBytes += getEntrySize(entry);
     this.evict();
   }
 
@@ -144,9 +144,10 @@ export class HpackDecoder {
     while (this.tableBytes > this.maxTableBytes) {
       const oldest = this.table.shift();
       if (!oldest) return;
-      this.tableBytes -= sizeOf(oldest);
+      this.tableBytes -= getEntrySize(oldest);
     }
   }
 }
 
-const sizeOf = ([name, value]: Entry): number => name.length + value.length + ENTRY_OVERHEAD_BYTES;
+const getEntrySize = ([name, value]: Entry): number =>
+  name.length + value.length + ENTRY_OVERHEAD_BYTES;

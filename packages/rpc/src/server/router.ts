@@ -78,8 +78,8 @@ export class UnaryCall extends Call {
 
   fail(error: unknown): void {
     if (this.stream.ended) return;
-    this.recordEnd(codeOf(error));
-    this.stream.reject(statusOf(error));
+    this.recordEnd(toStatusCode(error));
+    this.stream.reject(toCallStatus(error));
   }
 }
 
@@ -125,11 +125,11 @@ export class StreamCall extends Call {
 
   fail(error: unknown): void {
     const { stream } = this;
-    if (!stream.ended) this.recordEnd(codeOf(error));
+    if (!stream.ended) this.recordEnd(toStatusCode(error));
     if (stream.opened) {
-      stream.end(statusOf(error));
+      stream.end(toCallStatus(error));
     } else {
-      stream.reject(statusOf(error));
+      stream.reject(toCallStatus(error));
     }
   }
 }
@@ -247,15 +247,15 @@ export class Router {
   }
 }
 
-function codeOf(error: unknown): Code {
+function toStatusCode(error: unknown): Code {
   if (error instanceof RpcError) return error.code;
   return (error as Error)?.name === "WireError" ? Code.INVALID_ARGUMENT : Code.UNKNOWN;
 }
 
-function statusOf(error: unknown): CallStatus {
+function toCallStatus(error: unknown): CallStatus {
   const message = encodeMessage(error instanceof Error ? error.message : String(error));
   return {
-    code: String(codeOf(error)),
+    code: String(toStatusCode(error)),
     message,
     ...(error instanceof RpcError ? { metadata: error.metadata } : {}),
   };

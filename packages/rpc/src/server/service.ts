@@ -67,7 +67,7 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
 }
 
 /** @throws WireError */
-const requestOf = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q =>
+const decodeRequest = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q =>
   decode({ decode: method.requestDeserialize }, bytes);
 
 /** Number of running handlers per connection, including those of canceled calls. */
@@ -98,7 +98,7 @@ const unary =
     (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
     (bytes: Buffer, call: UnaryCall): void => {
       // Decoded outside the promise, so that a malformed request is rejected synchronously.
-      const request = requestOf(method, bytes);
+      const request = decodeRequest(method, bytes);
       runHandler(call, () => respond(method, handler, request, call));
     };
 
@@ -119,7 +119,7 @@ const stream =
     (call: StreamCall): void => {
       call.onMessage = (bytes) => {
         const replies = new ResponseStream(call, method);
-        const request = requestOf(method, bytes);
+        const request = decodeRequest(method, bytes);
         runHandler(call, async () => handler(request, replies));
       };
     };
@@ -130,7 +130,7 @@ const bidiStream =
     (call: StreamCall): void => {
       // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
       const bidi = new BidiStream<any, any>(call, method);
-      call.onMessage = (bytes) => bidi.onRequest(requestOf(method, bytes));
+      call.onMessage = (bytes) => bidi.onRequest(decodeRequest(method, bytes));
       call.onEnd = () => call.end();
       handler(bidi);
     };

@@ -51,7 +51,7 @@ export async function relayCommand(
   client.resume();
 
   const status = await Promise.race([
-    Promise.all([outcome, ...output]).then(([text]) => statusOf(text)),
+    Promise.all([outcome, ...output]).then(([text]) => parseStatus(text)),
     ended.then(() => LOST),
   ]);
   client.finish(status);
@@ -90,7 +90,7 @@ const LOST = failure(
   "Internal error occurred: the connection to the kubelet ended before the command did",
 );
 
-function statusOf(text: string): CommandStatus {
+function parseStatus(text: string): CommandStatus {
   try {
     return JSON.parse(text) as CommandStatus;
   } catch {

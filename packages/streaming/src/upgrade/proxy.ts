@@ -44,11 +44,11 @@ export async function passUpgrade(
     outgoing.on("response", (response: IncomingMessage) => {
       // Node has removed the body's chunked encoding. Without it the end of the connection marks
       // the end of the body.
-      const kept = pairsOf(response.rawHeaders).filter(
+      const kept = toHeaderPairs(response.rawHeaders).filter(
         ([name]) => !HOP_BY_HOP.has(name.toLowerCase()),
       );
       socket.write(
-        rawHead({ ...statusOf(response), rawHeaders: [...kept.flat(), "Connection", "close"] }),
+        rawHead({ ...pickStatus(response), rawHeaders: [...kept.flat(), "Connection", "close"] }),
       );
       // It fails only if one side disconnects, and has then destroyed both.
       pipeline(response, socket).catch(() => {});
@@ -64,9 +64,9 @@ export async function passUpgrade(
 
 type Head = Pick<IncomingMessage, "statusCode" | "statusMessage" | "rawHeaders">;
 
-const statusOf = ({ statusCode, statusMessage }: Head) => ({ statusCode, statusMessage });
+const pickStatus = ({ statusCode, statusMessage }: Head) => ({ statusCode, statusMessage });
 
-const pairsOf = (rawHeaders: readonly string[]): [string, string][] =>
+const toHeaderPairs = (rawHeaders: readonly string[]): [string, string][] =>
   zip(
     rawHeaders.filter((_, at) => at % 2 === 0),
     rawHeaders.filter((_, at) => at % 2 === 1),
@@ -76,7 +76,7 @@ const pairsOf = (rawHeaders: readonly string[]): [string, string][] =>
 function rawHead({ statusCode, statusMessage, rawHeaders }: Head): string {
   const lines = [
     `HTTP/1.1 ${statusCode} ${statusMessage}`,
-    ...pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}`),
+    ...toHeaderPairs(rawHeaders).map(([name, value]) => `${name}: ${value}`),
   ];
   return `${lines.join("\r\n")}\r\n\r\n`;
 }

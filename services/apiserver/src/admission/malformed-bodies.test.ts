@@ -220,7 +220,10 @@ for (const def of [
     const failures: string[] = [];
     const attempt = async (writeMode: string, path: Path, value: unknown) => {
       const problem = await (async () =>
-        WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
+        WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(
+        () => "",
+        describeServerError,
+      );
       if (problem) {
         failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
       }
@@ -242,7 +245,7 @@ for (const def of [
  * Returns "" for a client error, otherwise a description. As upstream, some patch errors have code
  * 500 without a reason. An unexpected error is not an ApiError.
  */
-function serverErrorOf(error: Error): string {
+function describeServerError(error: Error): string {
   const refused =
     error instanceof ApiError && ((error.status.code ?? 500) < 500 || error.reason === undefined);
   return refused ? "" : (error.stack ?? error.message).split("\n").slice(0, 3).join(" ");

@@ -89,7 +89,7 @@ export function mergeAuthenticationData(known: Data, local: Data, nowMs: number)
     if (key.endsWith("-ca-file")) {
       result[key] = combinedBundle(before, value, nowMs);
     } else {
-      result[key] = JSON.stringify([...new Set([...listOf(before), ...listOf(value)])]);
+      result[key] = JSON.stringify([...new Set([...parseList(before), ...parseList(value)])]);
     }
   }
   return result;
@@ -119,7 +119,7 @@ function parseBundle(bundle: string): X509Certificate[] {
   }
 }
 
-function listOf(text: string | undefined): string[] {
+function parseList(text: string | undefined): string[] {
   try {
     const list: unknown = readJson(text ?? "[]");
     return Array.isArray(list) ? list.map(String) : [];

@@ -56,7 +56,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
       const custom = cachedObjects(store, "customresourcedefinitions")
         .filter(isEstablished)
         .flatMap(servedVersions);
-      const served = custom.find((each) => nameOf(each) === name);
+      const served = custom.find((each) => getApiServiceName(each) === name);
       if (served) {
         await ensure(
           ctx,
@@ -80,7 +80,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
 
   for (const name of builtin.keys()) controller.queue.add(name);
   controller.watch(cachedEvents(store, "customresourcedefinitions"), (crd) =>
-    servedVersions(crd).map(nameOf),
+    servedVersions(crd).map(getApiServiceName),
   );
   // If a user-created APIService for a CRD's group is deleted, the auto-managed one is recreated.
   controller.watch(cachedEvents(store, "apiservices"), selfKey, { on: ["add", "delete"] });
@@ -92,7 +92,7 @@ interface GroupVersion {
   version: string;
 }
 
-const nameOf = ({ group, version }: GroupVersion): string => `${version}.${group}`;
+const getApiServiceName = ({ group, version }: GroupVersion): string => `${version}.${group}`;
 
 const servedVersions = ({
   spec,
@@ -119,7 +119,7 @@ function localService(
   return {
     kind: "APIService",
     apiVersion: `${AGGREGATOR_GROUP}/v1`,
-    metadata: { name: nameOf({ group, version }), labels: { [MANAGED_LABEL]: managed } },
+    metadata: { name: getApiServiceName({ group, version }), labels: { [MANAGED_LABEL]: managed } },
     spec: {
       ...(group === "" ? {} : { group }),
       version,

@@ -12,12 +12,12 @@ import type { AuditEvent } from "./event.ts";
 import { AuditMetrics } from "./metrics.ts";
 import { parseAuditPolicy } from "./policy.ts";
 
-const policyOf = (rules: object[], more: object = {}) =>
+const createPolicy = (rules: object[], more: object = {}) =>
   parseAuditPolicy(
     JSON.stringify({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules, ...more }),
   );
 
-function callOf(
+function createCall(
   method: string,
   target: string,
   user = "jane",
@@ -42,7 +42,7 @@ function callOf(
 }
 
 test("the first rule that matches decides", () => {
-  const policy = policyOf([
+  const policy = createPolicy([
     {
       level: "None",
       users: ["system:kube-proxy"],
@@ -76,25 +76,28 @@ test("the first rule that matches decides", () => {
   ];
 
   for (const [user, target, level] of table) {
-    const { info } = callOf("GET", target);
+    const { info } = createCall("GET", target);
     assert.equal(policy.decide({ name: user, groups: [] }, info).level, level, `${user} ${target}`);
   }
   assert.equal(
-    policy.decide({ name: "x", groups: ["audited"] }, callOf("GET", "/healthz").info).level,
+    policy.decide({ name: "x", groups: ["audited"] }, createCall("GET", "/healthz").info).level,
     "Metadata",
   );
 });
 
 test("the error about an invalid policy names the field", () => {
   assert.throws(() => parseAuditPolicy("kind: Pod"), /no kind "Pod"/);
-  assert.throws(() => policyOf([]), /0 rules/);
-  assert.throws(() => policyOf([{ level: "All" }]), /rules\[0\]\.level: Unsupported value: "All"/);
+  assert.throws(() => createPolicy([]), /0 rules/);
   assert.throws(
-    () => policyOf([{ level: "None", nonResourceURLs: ["/a"], namespaces: ["b"] }]),
+    () => createPolicy([{ level: "All" }]),
+    /rules\[0\]\.level: Unsupported value: "All"/,
+  );
+  assert.throws(
+    () => createPolicy([{ level: "None", nonResourceURLs: ["/a"], namespaces: ["b"] }]),
     /both regular resources and non-resource/,
   );
   assert.throws(
-    () => policyOf([{ level: "None", omitStages: ["Never"] }]),
+    () => createPolicy([{ level: "None", omitStages: ["Never"] }]),
     /omitStages: Unsupported value/,
   );
 });
@@ -105,7 +108,7 @@ const testDeps = () => ({
   definitions: builtinDefinitions(),
 });
 
-async function eventsOf(
+async function recordEvents(
   rules: object[],
   call: Call,
   serve: Reply | Error | ((call: Call) => Promise<Reply>),
@@ -116,7 +119,7 @@ async function eventsOf(
     record: async (event) => events.push(event) > 0,
     close: () => Promise.resolve(),
   };
-  const audit = new Audit(testDeps(), policyOf(rules, more), [backend]);
+  const audit = new Audit(testDeps(), createPolicy(rules, more), [backend]);
   const next =
     typeof serve === "function"
       ? serve
@@ -129,13 +132,14 @@ const POD = { metadata: { name: "x", uid: "u1", managedFields: [{}] } };
 const CREATED = { type: "object", code: 201, definition: undefined, object: POD } as Reply;
 
 test("the level decides how much is recorded, and omitStages at which stages", async () => {
-  const call = () => callOf("POST", "/api/v1/namespaces/a/pods", "jane", ["dev"], '{"kind":"Pod"}');
+  const call = () =>
+    createCall("POST", "/api/v1/namespaces/a/pods", "jane", ["dev"], '{"kind":"Pod"}');
   const create = async (call: Call) => {
     await call.body();
     return CREATED;
   };
 
-  const all = await eventsOf([{ level: "RequestResponse" }], call(), create);
+  const all = await recordEvents([{ level: "RequestResponse" }], call(), create);
   assert.deepEqual(
     all.map(({ stage }) => stage),
     ["RequestReceived", "ResponseComplete"],
@@ -150,7 +154,7 @@ test("the level decides how much is recorded, and omitStages at which stages", a
     apiVersion: "v1",
   });
 
-  const [metadata] = await eventsOf(
+  const [metadata] = await recordEvents(
     [{ level: "Metadata", omitStages: ["RequestReceived"] }],
     call(),
     CREATED,
@@ -160,13 +164,13 @@ test("the level decides how much is recorded, and omitStages at which stages", a
     ["ResponseComplete", undefined, undefined],
   );
 
-  const stripped = await eventsOf([{ level: "RequestResponse" }], call(), CREATED, {
+  const stripped = await recordEvents([{ level: "RequestResponse" }], call(), CREATED, {
     omitManagedFields: true,
     omitStages: ["RequestReceived"],
   });
   assert.deepEqual(stripped[0]!.responseObject, { metadata: { name: "x", uid: "u1" } });
 
-  const refused = await eventsOf(
+  const refused = await recordEvents(
     [{ level: "Metadata", omitStages: ["RequestReceived"] }],
     call(),
     apiError("Forbidden", "no"),
@@ -183,23 +187,24 @@ test("the level decides how much is recorded, and omitStages at which stages", a
 test("an event only contains a body that the request's operation has read", async () => {
   const level = [{ level: "Request", omitStages: ["RequestReceived"] }];
   const untouched = {
-    ...callOf("POST", "/api/v1/namespaces/a/services/s/proxy/x"),
+    ...createCall("POST", "/api/v1/namespaces/a/services/s/proxy/x"),
     body: () => assert.fail("the body must not be read"),
   };
   const proxied = { type: "proxy", serve: async () => {}, upgrade: async () => {} } as Reply;
   assert.deepEqual(
-    (await eventsOf(level, untouched, proxied)).map(({ stage, requestObject }) => [
+    (await recordEvents(level, untouched, proxied)).map(({ stage, requestObject }) => [
       stage,
       requestObject,
     ]),
     [["ResponseStarted", undefined]],
   );
   const never = {
-    ...callOf("POST", "/api/v1/namespaces/a/pods"),
+    ...createCall("POST", "/api/v1/namespaces/a/pods"),
     body: () => new Promise<Uint8Array>(() => {}),
   };
   assert.equal(
-    (await eventsOf(level, never, apiError("Forbidden", "no")))[0]!.responseStatus !== undefined,
+    (await recordEvents(level, never, apiError("Forbidden", "no")))[0]!.responseStatus !==
+      undefined,
     true,
   );
 });
@@ -207,9 +212,9 @@ test("an event only contains a body that the request's operation has read", asyn
 test("ResponseComplete is recorded even if the client disconnects before a long-running response starts", async () => {
   const gone = AbortSignal.abort();
   const watch = { type: "watch" } as Reply;
-  const events = await eventsOf(
+  const events = await recordEvents(
     [{ level: "Metadata" }],
-    { ...callOf("GET", "/api/v1/pods?watch=1"), signal: gone },
+    { ...createCall("GET", "/api/v1/pods?watch=1"), signal: gone },
     watch,
   );
   assert.deepEqual(
@@ -221,9 +226,9 @@ test("ResponseComplete is recorded even if the client disconnects before a long-
 test("a request doesn't run if a strict backend loses its event", async () => {
   const backend: AuditBackend = { record: async () => false, close: () => Promise.resolve() };
   const deps = testDeps();
-  const audit = new Audit(deps, policyOf([{ level: "Metadata" }]), [backend]);
+  const audit = new Audit(deps, createPolicy([{ level: "Metadata" }]), [backend]);
   await assert.rejects(
-    audit.run(callOf("GET", "/api/v1/pods"), () => assert.fail("it must not run")),
+    audit.run(createCall("GET", "/api/v1/pods"), () => assert.fail("it must not run")),
     { message: "Internal error occurred: failed to store audit event" },
   );
 });

@@ -6,7 +6,7 @@ import { type BatchOptions, BufferedBackend } from "./buffered.ts";
 import type { AuditEvent } from "./event.ts";
 import { fit } from "./truncate.ts";
 
-const eventOf = (id: number, more: object = {}): AuditEvent =>
+const createEvent = (id: number, more: object = {}): AuditEvent =>
   ({ auditID: String(id), level: "Request", ...more }) as AuditEvent;
 
 /** A sink whose writes block until `end` is called, if `blocking` is set. */
@@ -55,7 +55,7 @@ function setup(more: Partial<BatchOptions> = {}) {
   );
   let id = 0;
   const record = async (count: number) => {
-    for (let i = 0; i < count; i++) assert.equal(await backend.record(eventOf(++id)), true);
+    for (let i = 0; i < count; i++) assert.equal(await backend.record(createEvent(++id)), true);
     await nextTick();
   };
   return { clock, sink, losses, backend, record };
@@ -115,11 +115,11 @@ test("closing sends the remaining events; later ones are lost", async () => {
 test("oversized events are truncated, and dropped if still too large", () => {
   const long = "x".repeat(200);
   const events = [
-    eventOf(1),
-    eventOf(2, { requestObject: long }),
-    eventOf(3, { userAgent: long }),
-    eventOf(4, { level: "Metadata", userAgent: long }),
-    eventOf(5),
+    createEvent(1),
+    createEvent(2, { requestObject: long }),
+    createEvent(3, { userAgent: long }),
+    createEvent(4, { level: "Metadata", userAgent: long }),
+    createEvent(5),
   ];
   const { batches, tooLong } = fit(events, { eventMaxBytes: 150, batchMaxBytes: 130 });
   assert.equal(tooLong, 2);

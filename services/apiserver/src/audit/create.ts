@@ -45,15 +45,17 @@ export function createAudit(
   const lost = reportLosses(deps.clock, deps.log, auditMetrics);
   const parsed = parseAuditPolicy(policy);
   const backends = [
-    ...(log ? [backendOf(deps, logSink(new LogFile(deps.clock, log, deps.log)), log, lost)] : []),
+    ...(log
+      ? [createBackend(deps, logSink(new LogFile(deps.clock, log, deps.log)), log, lost)]
+      : []),
     ...(webhook
-      ? [backendOf(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)]
+      ? [createBackend(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)]
       : []),
   ];
   return new Audit({ clock: deps.clock, metrics: auditMetrics, definitions }, parsed, backends);
 }
 
-function backendOf(
+function createBackend(
   { clock }: BaseDeps,
   sink: Sink,
   { mode, batch, truncate }: Delivery,

@@ -55,7 +55,8 @@ export function buildEvent(
   const { level, omitManagedFields } = decision;
   const bodies = level === "Request" || level === "RequestResponse";
   const strip = omitManagedFields ? withoutManagedFields : (value: unknown) => value;
-  const responseObject = level === "RequestResponse" && outcome ? responseOf(outcome) : undefined;
+  const responseObject =
+    level === "RequestResponse" && outcome ? getResponseObject(outcome) : undefined;
 
   return {
     kind: "Event",
@@ -65,23 +66,23 @@ export function buildEvent(
     stage,
     requestURI: call.uri,
     verb: call.info.verb,
-    user: userOf(originalUser),
+    user: toUserInfo(originalUser),
     ...(call.user !== originalUser && call.credentials.impersonate
-      ? { impersonatedUser: userOf(call.user) }
+      ? { impersonatedUser: toUserInfo(call.user) }
       : {}),
     ...(call.impersonationConstraint
       ? { authenticationMetadata: { impersonationConstraint: call.impersonationConstraint } }
       : {}),
     sourceIPs: call.sourceIps,
     userAgent: call.userAgent,
-    ...(call.info.isResource ? { objectRef: objectRefOf(call, outcome) } : {}),
-    ...(outcome ? { responseStatus: statusOf(outcome) } : {}),
+    ...(call.info.isResource ? { objectRef: buildObjectRef(call, outcome) } : {}),
+    ...(outcome ? { responseStatus: buildResponseStatus(outcome) } : {}),
     ...(bodies && outcome?.body !== undefined ? { requestObject: strip(outcome.body) } : {}),
     ...(responseObject === undefined ? {} : { responseObject: strip(responseObject) }),
     requestReceivedTimestamp: rfc3339Micro(receivedMs),
     stageTimestamp: rfc3339Micro(nowMs),
     ...(outcome && Object.keys(outcome.annotations).length > 0
-      ? { annotations: annotationsOf(outcome, bodies) }
+      ? { annotations: selectAnnotations(outcome, bodies) }
       : {}),
   };
 }
@@ -90,7 +91,7 @@ export function buildEvent(
  * Returns the annotations of an event. A webhook's patch may contain parts of a Secret, so it is
  * only recorded where the body of the request is.
  */
-function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
+function selectAnnotations({ annotations }: Outcome, bodies: boolean): Record<string, string> {
   const included: Record<string, string> = {};
   for (const [key, value] of Object.entries(annotations ?? {})) {
     if (bodies || !key.startsWith(PATCH_ANNOTATION)) included[key] = value;
@@ -98,14 +99,14 @@ function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string
   return included;
 }
 
-const userOf = ({ name, uid, groups, extra }: User) => ({
+const toUserInfo = ({ name, uid, groups, extra }: User) => ({
   username: name,
   ...(uid ? { uid } : {}),
   groups,
   ...(extra ? { extra } : {}),
 });
 
-function objectRefOf({ info }: Call, outcome: Outcome | undefined): object {
+function buildObjectRef({ info }: Call, outcome: Outcome | undefined): object {
   const responseMeta =
     outcome?.reply?.type === "object"
       ? (outcome.reply.object as Partial<KubeObject>).metadata
@@ -122,7 +123,7 @@ function objectRefOf({ info }: Call, outcome: Outcome | undefined): object {
   };
 }
 
-function statusOf({ code, status }: Outcome): object {
+function buildResponseStatus({ code, status }: Outcome): object {
   if (!status) return { metadata: {}, code };
   const { message, reason, details } = status;
   return {
@@ -135,7 +136,7 @@ function statusOf({ code, status }: Outcome): object {
   };
 }
 
-function responseOf({ reply, status }: Outcome): unknown {
+function getResponseObject({ reply, status }: Outcome): unknown {
   if (status) return status;
   if (reply?.type === "object") return reply.object;
   if (reply?.type !== "list") return undefined;

@@ -74,16 +74,21 @@ export function parseAuditPolicy(text: string): AuditPolicy {
   if (!Array.isArray(rules) || rules.length === 0) {
     throw new Error("loaded illegal policy with 0 rules");
   }
-  const omitStages = stagesOf("omitStages", policy["omitStages"]);
+  const omitStages = parseStages("omitStages", policy["omitStages"]);
   const omitManagedFields = policy["omitManagedFields"] === true;
   return new AuditPolicy(
     rules.map((rule, i) =>
-      ruleOf(`rules[${i}]`, (rule ?? {}) as Record<string, unknown>, omitStages, omitManagedFields),
+      parseRule(
+        `rules[${i}]`,
+        (rule ?? {}) as Record<string, unknown>,
+        omitStages,
+        omitManagedFields,
+      ),
     ),
   );
 }
 
-function ruleOf(
+function parseRule(
   field: string,
   rule: Record<string, unknown>,
   omitStages: readonly Stage[],
@@ -96,16 +101,16 @@ function ruleOf(
     );
   }
 
-  const strings = (name: string) => stringsOf(`${field}.${name}`, rule[name]);
+  const strings = (name: string) => parseStrings(`${field}.${name}`, rule[name]);
   const nonResourceURLs = strings("nonResourceURLs");
 
-  const resources = listOf(`${field}.resources`, rule["resources"]).map((one, i) => {
+  const resources = parseList(`${field}.resources`, rule["resources"]).map((one, i) => {
     const at = `${field}.resources[${i}]`;
     const { group = "", resources: names, resourceNames } = (one ?? {}) as Record<string, unknown>;
     const entry = {
       group: String(group),
-      resources: stringsOf(`${at}.resources`, names),
-      resourceNames: stringsOf(`${at}.resourceNames`, resourceNames),
+      resources: parseStrings(`${at}.resources`, names),
+      resourceNames: parseStrings(`${at}.resourceNames`, resourceNames),
     };
     if (entry.resourceNames.length > 0 && entry.resources.length === 0) {
       throw new Error(
@@ -137,7 +142,7 @@ function ruleOf(
     resources,
     namespaces,
     nonResourceURLs,
-    omitStages: [...omitStages, ...stagesOf(`${field}.omitStages`, rule["omitStages"])],
+    omitStages: [...omitStages, ...parseStages(`${field}.omitStages`, rule["omitStages"])],
     omitManagedFields:
       typeof rule["omitManagedFields"] === "boolean"
         ? rule["omitManagedFields"]
@@ -145,8 +150,8 @@ function ruleOf(
   };
 }
 
-function stagesOf(field: string, value: unknown): Stage[] {
-  return stringsOf(field, value).map((stage) => {
+function parseStages(field: string, value: unknown): Stage[] {
+  return parseStrings(field, value).map((stage) => {
     if (!(STAGES as readonly string[]).includes(stage)) {
       throw new Error(
         `${field}: Unsupported value: ${JSON.stringify(stage)}: supported values: ${quoted(STAGES)}`,
@@ -156,13 +161,14 @@ function stagesOf(field: string, value: unknown): Stage[] {
   });
 }
 
-function listOf(field: string, value: unknown): unknown[] {
+function parseList(field: string, value: unknown): unknown[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new Error(`${field}: Invalid value: must be a list`);
   return value;
 }
 
-const stringsOf = (field: string, value: unknown): string[] => listOf(field, value).map(String);
+const parseStrings = (field: string, value: unknown): string[] =>
+  parseList(field, value).map(String);
 const quoted = (names: readonly string[]): string =>
   names.map((name) => JSON.stringify(name)).join(", ");
 

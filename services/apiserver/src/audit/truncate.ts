@@ -23,11 +23,11 @@ export function fit(
 
   for (const event of events) {
     let fitting = event;
-    let bytes = lengthOf(event);
+    let bytes = measureBytes(event);
     if (bytes > eventMaxBytes && event.level.startsWith("Request")) {
       const { requestObject: _, responseObject: __, ...rest } = event;
       fitting = { ...rest, annotations: { ...event.annotations, [TRUNCATED]: "true" } };
-      bytes = lengthOf(fitting);
+      bytes = measureBytes(fitting);
     }
     if (bytes > eventMaxBytes) {
       tooLong++;
@@ -47,7 +47,7 @@ export function fit(
   return { batches, tooLong };
 }
 
-const lengthOf = (event: AuditEvent): number => Buffer.byteLength(JSON.stringify(event));
+const measureBytes = (event: AuditEvent): number => Buffer.byteLength(JSON.stringify(event));
 
 export function truncating(sink: Sink, options: TruncateOptions, lost: ReportLoss): Sink {
   return {

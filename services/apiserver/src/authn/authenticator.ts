@@ -88,7 +88,7 @@ export function createAuthenticator(
       ) {
         return withAuthenticatedGroup(frontProxy.user);
       }
-      if (certificate) return userOf(certificate);
+      if (certificate) return getCertificateUser(certificate);
 
       if (bearerToken !== undefined) {
         const found = await token(bearerToken, call);
@@ -123,7 +123,7 @@ const users = new WeakMap<ClientCertificate, User>();
  * Returns the user of a client certificate. It is cached, since all requests on a connection share
  * the certificate.
  */
-function userOf(certificate: ClientCertificate): User {
+function getCertificateUser(certificate: ClientCertificate): User {
   let user = users.get(certificate);
   if (!user) users.set(certificate, (user = describe(certificate)));
   return user;

@@ -9,7 +9,7 @@ const NODE = { "authentication.kubernetes.io/node-name": ["w1"] };
 const AGENT: User = { name: "system:serviceaccount:kube-system:agent", groups: [], extra: NODE };
 
 /** Returns a text such as "impersonate:user-info authentication.k8s.io/users/eve". */
-const textOf = ({ verb, group, resource, subresource, name }: Attributes): string =>
+const formatAttributes = ({ verb, group, resource, subresource, name }: Attributes): string =>
   `${verb} ${[group, resource, subresource, name].filter((part) => part !== "").join("/")}`;
 
 /**
@@ -23,7 +23,7 @@ function listAs(
 ) {
   const authorizer: Authorizer = {
     authorize: (attributes) =>
-      allowed.includes(textOf(attributes))
+      allowed.includes(formatAttributes(attributes))
         ? { allowed: true, reason: "" }
         : { allowed: false, denied: false, reason: "" },
     rulesFor: () => [],

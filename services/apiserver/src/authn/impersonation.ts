@@ -69,7 +69,7 @@ export function impersonate(
     try {
       requireAllowed(authorizer, { ...request, verb: `impersonate-on:${mode}:${request.verb}` });
       authorizeIdentity(authorizer, caller, verb, requested);
-      return { user: userOf(requested, { constrained: true }), constraint: verb };
+      return { user: buildImpersonatedUser(requested, { constrained: true }), constraint: verb };
     } catch (error) {
       firstError ??= error;
     }
@@ -79,14 +79,17 @@ export function impersonate(
   } catch (error) {
     throw firstError ?? error;
   }
-  return { user: userOf(requested, { constrained: false }) };
+  return { user: buildImpersonatedUser(requested, { constrained: false }) };
 }
 
 /**
  * Returns the impersonated user with its implicit groups. Nodes only get theirs in the constrained
  * modes.
  */
-function userOf(requested: ImpersonationRequest, { constrained }: { constrained: boolean }): User {
+function buildImpersonatedUser(
+  requested: ImpersonationRequest,
+  { constrained }: { constrained: boolean },
+): User {
   const { user: name, uid, extra } = requested;
   const groups = [...requested.groups];
   const account = parseServiceAccountName(name);

@@ -32,9 +32,9 @@ export function proxiedUser(
   config: Omit<RequestHeaderConfig, "clientCa" | "allowedNames">,
   headers: RawHeaders,
 ): User | undefined {
-  const name = firstOf(headers, config.usernameHeaders);
+  const name = findFirstHeader(headers, config.usernameHeaders);
   if (name === "") return undefined;
-  const uid = firstOf(headers, config.uidHeaders);
+  const uid = findFirstHeader(headers, config.uidHeaders);
   const extra = new Map<string, string[]>();
   for (const prefix of config.extraPrefixes) {
     for (const [header, value] of pairs(headers)) {
@@ -55,7 +55,7 @@ export function proxiedUser(
 export const headerValues = (headers: RawHeaders, name: string): string[] =>
   [...pairs(headers)].filter(([header]) => header === name.toLowerCase()).map(([, value]) => value);
 
-const firstOf = (headers: RawHeaders, names: readonly string[]): string =>
+const findFirstHeader = (headers: RawHeaders, names: readonly string[]): string =>
   names.map((name) => headerValues(headers, name)[0] ?? "").find((value) => value !== "") ?? "";
 
 /**

@@ -26,7 +26,7 @@ export function requirements(
  * name, that name is used, so that a role can allow it by resourceNames. A deletecollection never
  * has a name, and neither does a request with unparsable selectors.
  */
-function nameOf(
+function getRequestedName(
   info: RequestInfo,
   fieldSelector: string | undefined,
   labelSelector: string | null,
@@ -48,7 +48,7 @@ export function buildAttributes(user: User, info: RequestInfo, query: URLSearchP
     resource: info.resource,
     subresource: info.subresource,
     namespace: info.namespace,
-    name: nameOf(info, fieldSelector, query.get("labelSelector")),
+    name: getRequestedName(info, fieldSelector, query.get("labelSelector")),
     path: info.path,
     isResource: info.isResource,
     fieldSelector: VERBS_WITH_SELECTOR.has(info.verb) ? fieldSelector : undefined,

@@ -107,17 +107,17 @@ export class NodeRelations {
     };
     const cache = this.store.cache("pods");
     for (const entry of cache.readable(resourcePrefix("pods"))) {
-      add(entry.key, nodeNameOf(entry.object));
+      add(entry.key, getNodeName(entry.object));
     }
     cache.subscribe(cache.lastRevision, ({ type, entry, previous }: Change) => {
-      drop(entry.key, previous && nodeNameOf(previous.object));
-      if (type !== "DELETED") add(entry.key, nodeNameOf(entry.object));
+      drop(entry.key, previous && getNodeName(previous.object));
+      if (type !== "DELETED") add(entry.key, getNodeName(entry.object));
     });
     return podsOf;
   }
 }
 
-const nodeNameOf = (object: object): string | undefined => (object as Pod).spec?.nodeName;
+const getNodeName = (object: object): string | undefined => (object as Pod).spec?.nodeName;
 
 type Referred =
   | "secrets"
@@ -141,9 +141,9 @@ export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
     case "configmaps":
       return listConfigMapNames(spec).includes(name);
     case "persistentvolumeclaims":
-      return claimsOf(pod).includes(name);
+      return listClaimNames(pod).includes(name);
     case "resourceclaims":
-      return deviceClaimsOf(pod).includes(name);
+      return listDeviceClaimNames(pod).includes(name);
   }
 }
 
@@ -175,7 +175,7 @@ function secretsOfVolume({
  * Returns the names of the pod's claims. A generic ephemeral volume has a claim with the name
  * POD-VOLUME.
  */
-function claimsOf({ metadata, spec }: Pod): (string | undefined)[] {
+function listClaimNames({ metadata, spec }: Pod): (string | undefined)[] {
   return (spec.volumes ?? []).map(({ name, persistentVolumeClaim, ephemeral }) =>
     ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName,
   );
@@ -185,7 +185,7 @@ function claimsOf({ metadata, spec }: Pod): (string | undefined)[] {
  * Returns the names of the pod's claims to devices. The status has the names of those that were
  * created for it.
  */
-function deviceClaimsOf({ spec, status }: Pod): (string | undefined)[] {
+function listDeviceClaimNames({ spec, status }: Pod): (string | undefined)[] {
   const created = new Map(
     (status?.resourceClaimStatuses ?? []).map((claim) => [claim.name, claim.resourceClaimName]),
   );

@@ -5,7 +5,12 @@ import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { buildAttributes } from "./attributes.ts";
 import { NodeAuthorizer } from "./node.ts";
 
-const podOf = (name: string, nodeName: string, spec: object = {}, annotations: object = {}) => ({
+const createPod = (
+  name: string,
+  nodeName: string,
+  spec: object = {},
+  annotations: object = {},
+) => ({
   metadata: { name, namespace: "ns", annotations },
   spec: { nodeName, containers: [{ name: "c" }], serviceAccountName: `${name}-account`, ...spec },
 });
@@ -14,7 +19,7 @@ const volume = (source: object) => ({ volumes: [{ name: "v", ...source }] });
 const store = new MemoryStore()
   .seed(
     "pods",
-    podOf("mine", "n1", {
+    createPod("mine", "n1", {
       containers: [
         { name: "c", env: [{ name: "A", valueFrom: { secretKeyRef: { name: "env-secret" } } }] },
       ],
@@ -35,8 +40,8 @@ const store = new MemoryStore()
         { name: "scratch", ephemeral: { volumeClaimTemplate: {} } },
       ],
     }),
-    podOf("theirs", "n2", volume({ secret: { secretName: "their-secret" } })),
-    podOf("mirror", "n1", volume({ secret: { secretName: "their-secret" } }), {
+    createPod("theirs", "n2", volume({ secret: { secretName: "their-secret" } })),
+    createPod("mirror", "n1", volume({ secret: { secretName: "their-secret" } }), {
       "kubernetes.io/config.mirror": "x",
     }),
   )
@@ -199,7 +204,7 @@ test("the authorizer has no opinion on users that aren't nodes, or are nodes wit
 });
 
 test("a node loses its access when the pod that needed it is deleted", () => {
-  store.seed("pods", podOf("late", "n1", volume({ secret: { secretName: "late-secret" } })));
+  store.seed("pods", createPod("late", "n1", volume({ secret: { secretName: "late-secret" } })));
   assert.equal(verdict(`GET ${NS}/secrets/late-secret`), "");
   store.unseed("pods", "late", "ns");
   assert.equal(verdict(`GET ${NS}/secrets/late-secret`), UNRELATED);

@@ -33,7 +33,7 @@ export class NodeAuthorizer implements Authorizer {
   }
 
   authorize(a: Attributes): Decision {
-    const node = nodeOf(a.user);
+    const node = getNodeName(a.user);
     if (node === "") return noOpinion(`unknown node for user ${JSON.stringify(a.user.name)}`);
     if (node === undefined || !a.isResource) return NO_OPINION;
     const check = RESOURCE_CHECKS.get(`${a.group}/${a.resource}`);
@@ -47,7 +47,7 @@ export class NodeAuthorizer implements Authorizer {
   }
 
   problemsOf(user: User): string[] {
-    return nodeOf(user) === undefined ? [] : [NO_LIST];
+    return getNodeName(user) === undefined ? [] : [NO_LIST];
   }
 }
 
@@ -207,7 +207,7 @@ const selects = ({ fieldSelector }: Attributes, node: string): boolean =>
     ({ field, value }) => field === "spec.nodeName" && value === node,
   );
 
-function nodeOf(user: User): string | undefined {
+function getNodeName(user: User): string | undefined {
   if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return undefined;
   return user.name.slice(NODE_USER.length);
 }

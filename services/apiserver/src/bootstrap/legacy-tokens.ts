@@ -17,7 +17,7 @@ const NAME = "kube-apiserver-legacy-service-account-token-tracking";
 const DAY_MS = 24 * 3600_000;
 const DAY = /^\d{4}-\d{2}-\d{2}$/;
 
-const dayOf = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
+const formatDay = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
 
 type LegacyTokenDeps = Pick<ServerContext, "clock" | "log" | "definitions" | "store">;
 
@@ -60,7 +60,7 @@ export class LegacyTokenUse {
    */
   private isRecent(day: string | undefined): boolean {
     const nowMs = this.ctx.clock.now();
-    return day === dayOf(nowMs) || day === dayOf(nowMs + DAY_MS);
+    return day === formatDay(nowMs) || day === formatDay(nowMs + DAY_MS);
   }
 
   private async label(namespace: string, name: string, uid: string): Promise<void> {
@@ -70,7 +70,7 @@ export class LegacyTokenUse {
       const { metadata } = current;
       if (metadata.uid !== uid || this.isRecent(metadata.labels?.[LAST_USED])) return undefined;
       const nowMs = ctx.clock.now();
-      const labels = { ...metadata.labels, [LAST_USED]: dayOf(nowMs) };
+      const labels = { ...metadata.labels, [LAST_USED]: formatDay(nowMs) };
       const labeled = { ...current, metadata: { ...metadata, labels } };
       trackManagedFields(definition, labeled, current, { manager: "kube-apiserver", nowMs });
       return labeled;
@@ -88,7 +88,7 @@ export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: Abort
   const controller = new Reconciler(ctx, {
     name: "legacy_token_tracking_controller",
     reconcile: async () => {
-      const data = { since: dayOf(ctx.clock.now()) };
+      const data = { since: formatDay(ctx.clock.now()) };
       const metadata = { name: NAME, namespace: NAMESPACE };
       if (
         await ensure(ctx, definition, NAMESPACE, {

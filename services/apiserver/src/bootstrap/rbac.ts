@@ -21,7 +21,7 @@ export async function ensureRbac(ctx: SyncedServerContext): Promise<void> {
   await Promise.all(BINDINGS.map((binding) => ensureBinding(ctx, binding)));
 }
 
-const metadataOf = (
+const buildMetadata = (
   name: string,
   labels: Record<string, string> | undefined,
   namespace: string | undefined,
@@ -38,7 +38,7 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
   const object: KubeObject = {
     kind: role.namespace ? "Role" : "ClusterRole",
     apiVersion: API_VERSION,
-    metadata: metadataOf(role.name, role.labels, role.namespace),
+    metadata: buildMetadata(role.name, role.labels, role.namespace),
     ...(role.aggregate
       ? {
           aggregationRule: {
@@ -84,7 +84,7 @@ async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Pro
   const object: KubeObject = {
     kind: binding.namespace ? "RoleBinding" : "ClusterRoleBinding",
     apiVersion: API_VERSION,
-    metadata: metadataOf(binding.name, undefined, binding.namespace),
+    metadata: buildMetadata(binding.name, undefined, binding.namespace),
     roleRef: { apiGroup: GROUP, kind: roleKind, name: binding.role },
     ...(subjects.length > 0 ? { subjects } : {}),
   };

@@ -51,7 +51,7 @@ export function webhookConverter(
     const request = { uid, desiredAPIVersion: desired, objects: toConvert };
     let converted: unknown[];
     try {
-      converted = objectsOf(
+      converted = readConvertedObjects(
         await webhooks.post(target, { kind: "ConversionReview", apiVersion, request }, TIMEOUT_MS),
         apiVersion,
         uid,
@@ -67,7 +67,7 @@ export function webhookConverter(
     return objects.map((before) => {
       if (before.apiVersion === desired) return before;
       const after = converted[next] as KubeObject;
-      const problem = problemOf(before, after, desired, next++);
+      const problem = findConversionProblem(before, after, desired, next++);
       if (problem) throw error(`returned invalid ${problem}`);
 
       // A webhook may change only labels and annotations in metadata.
@@ -90,7 +90,7 @@ export function webhookConverter(
  * the type and the UID of the request.
  * @throws Error if the response is invalid or reports a failure
  */
-function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
+function readConvertedObjects(body: unknown, apiVersion: string, uid: string): unknown[] {
   const review = isObject(body) ? body : {};
   const isStrict = apiVersion.endsWith("/v1");
   const expected = `${apiVersion}, Kind=ConversionReview`;
@@ -113,7 +113,7 @@ function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
 const IDENTITY = { name: "name", namespace: "namespace", uid: "UID" } as const;
 
 /** Describes what is invalid in a converted object, or returns undefined. */
-function problemOf(
+function findConversionProblem(
   before: KubeObject,
   after: KubeObject,
   desired: string,

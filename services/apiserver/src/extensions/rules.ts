@@ -17,9 +17,9 @@ import {
   CompileError,
   CostError,
   compileWithCost,
+  createOptionalType,
   fromJson,
   Optional,
-  optionalOf,
   type Program,
   typeText,
 } from "@flotilla/cel";
@@ -66,7 +66,7 @@ interface RuleNode {
  * doesn't compile rejects every value, so that none gets past it unchecked.
  */
 export function compileRules(schema: Structural): RuleCheck | undefined {
-  const root = ruleNodeOf(schema, { resource: true });
+  const root = compileRuleNode(schema, { resource: true });
   if (!root) return undefined;
   return (obj, old, errors, warn) => {
     const run = new Run(errors, "object", newBudget());
@@ -88,7 +88,7 @@ export function checkDefault(
   budget: Budget = newBudget(),
 ): void {
   if (budget.left < 0) return;
-  const node = ruleNodeOf(schema, { resource: schema.embedded });
+  const node = compileRuleNode(schema, { resource: schema.embedded });
   if (!node) return;
   const { defaultValue } = schema;
   const known = errors.list.length;
@@ -123,21 +123,24 @@ function compileOwnRules(schema: Structural, resource: boolean): RuleNode["rules
   return rules;
 }
 
-function ruleNodeOf(schema: Structural, { resource }: { resource: boolean }): RuleNode | undefined {
+function compileRuleNode(
+  schema: Structural,
+  { resource }: { resource: boolean },
+): RuleNode | undefined {
   const rules = compileOwnRules(schema, resource);
   const members = new Map(
     [...schema.properties]
       .map(([name, property]) => {
-        const node = ruleNodeOf(property, { resource: false });
+        const node = compileRuleNode(property, { resource: false });
         return node ? ([name, node] as const) : undefined;
       })
       .filter((member) => member !== undefined),
   );
   const additional =
     typeof schema.additional === "object"
-      ? ruleNodeOf(schema.additional, { resource: false })
+      ? compileRuleNode(schema.additional, { resource: false })
       : undefined;
-  const items = schema.items && ruleNodeOf(schema.items, { resource: false });
+  const items = schema.items && compileRuleNode(schema.items, { resource: false });
   if (rules.length === 0 && members.size === 0 && !additional && !items) return undefined;
   return { schema, rules, members, additional, items };
 }
@@ -163,7 +166,7 @@ export function compileCheck(
 ): Costed {
   const found = compileWithCost(
     rule.rule,
-    { variables: variablesOf(schema, rule, resource) },
+    { variables: declareVariables(schema, rule, resource) },
     "self",
   );
   if (!returnsType(found.program, "bool") && !(allowsDyn && returnsType(found.program, "dyn"))) {
@@ -186,7 +189,7 @@ export function compileMessage(
   if (!rule.messageExpression) return undefined;
   const found = compileWithCost(
     rule.messageExpression,
-    { variables: variablesOf(schema, rule, resource) },
+    { variables: declareVariables(schema, rule, resource) },
     "self",
   );
   if (!returnsType(found.program, "string")) {
@@ -202,14 +205,14 @@ function checkConstants({ constantProblem }: Program, what: string): void {
   }
 }
 
-function variablesOf(
+function declareVariables(
   schema: Structural,
   { optionalOldSelf }: Rule,
   resource: boolean,
 ): Record<string, CelType> {
   const self = toCelType(schema, resource || schema.embedded);
   if (!self) throw new Error("rule is on a schema without a type");
-  return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
+  return { self, oldSelf: optionalOldSelf ? createOptionalType(self) : self };
 }
 
 const returnsType = ({ type }: Program, expected: string): boolean => typeText(type) === expected;

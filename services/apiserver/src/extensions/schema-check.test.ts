@@ -17,7 +17,7 @@ const ROOT = "spec.validation.openAPIV3Schema";
 const HINT =
   "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
 
-const crdOf = (spec: JsonSchema): CustomResourceDefinition =>
+const createCrd = (spec: JsonSchema): CustomResourceDefinition =>
   ({
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -41,10 +41,10 @@ const crdOf = (spec: JsonSchema): CustomResourceDefinition =>
 
 function problems(spec: JsonSchema, old?: JsonSchema): string[] {
   const errors = new FieldErrors();
-  const crd = crdOf(spec);
+  const crd = createCrd(spec);
   strategy.validate!(crd, errors);
   if (old) {
-    strategy.validateUpdate!(crd, crdOf(old), errors, {} as never);
+    strategy.validateUpdate!(crd, createCrd(old), errors, {} as never);
   } else {
     strategy.validateCreate!(crd, errors);
   }

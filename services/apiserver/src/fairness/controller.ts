@@ -18,7 +18,7 @@ const DEBOUNCE_MS = 100;
 /** Period in which deleted default objects are recreated, as upstream does. */
 const ENSURE_MS = 60_000;
 
-const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfiguration.name ?? "";
+const getLevelName = ({ spec }: FlowSchema): string => spec?.priorityLevelConfiguration.name ?? "";
 
 /**
  * Updates the Dangling condition of each FlowSchema, which reports whether its priority level
@@ -30,10 +30,10 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
   /** Returns the FlowSchema with an updated condition, or undefined if it is up to date. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
-    const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
+    const exists = cachedObject(store, LEVELS, "", getLevelName(schema)) !== undefined;
     const conditions = withCondition(
       schema.status?.conditions ?? [],
-      checkDangling(levelOf(schema), exists),
+      checkDangling(getLevelName(schema), exists),
       rfc3339(clock.now()),
     );
     return conditions && { ...schema, status: { ...schema.status, conditions } };
@@ -50,7 +50,7 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
   });
   controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounceMs: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
-    cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
+    cachedObjects(store, SCHEMAS).filter((schema) => getLevelName(schema) === level.metadata.name);
   controller.watch(
     cachedEvents(store, LEVELS),
     (level) => referring(level).map(({ metadata }) => metadata.name),

@@ -30,7 +30,7 @@ function setup(seats = SEATS) {
   };
 }
 
-const levelOf = (name: string, limited: object) => ({
+const createLevel = (name: string, limited: object) => ({
   metadata: { name },
   spec: { type: "Limited", limited },
 });
@@ -38,7 +38,7 @@ const queueing = (queues: number, handSize = 1, queueLengthLimit = 50) => ({
   nominalConcurrencyShares: 10,
   limitResponse: { type: "Queue", queuing: { queues, handSize, queueLengthLimit } },
 });
-const schemaOf = (name: string, level: string, rules: object[] = EVERYTHING) => ({
+const createFlowSchema = (name: string, level: string, rules: object[] = EVERYTHING) => ({
   metadata: { name },
   spec: {
     priorityLevelConfiguration: { name: level },
@@ -56,7 +56,7 @@ const EVERYTHING = [
   },
 ];
 
-function callOf(
+function createCall(
   user: string,
   path = "/api/v1/namespaces/a/pods/x",
   groups = ["system:authenticated"],
@@ -83,7 +83,7 @@ class BlockingRequests {
     this.fairness = fairness;
   }
 
-  send(user: string, call = callOf(user)): void {
+  send(user: string, call = createCall(user)): void {
     const work = () =>
       new Promise<Reply>((resolve) => {
         this.started.push(user);
@@ -129,9 +129,9 @@ test("each level keeps seats that no other level may use", async () => {
   for (let i = 0; i < 300; i++) blocking.send("flood");
   blocking.send(
     "node",
-    callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]),
+    createCall("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]),
   );
-  blocking.send("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
+  blocking.send("admin", createCall("admin", "/api/v1/nodes/a", ["system:masters"]));
   await nextTick();
   assert.deepEqual([count(blocking.started, "node"), count(blocking.started, "admin")], [1, 1]);
   const seats = [...fairness.levels.values()].reduce((sum, level) => sum + level.seatsRunning, 0);
@@ -141,7 +141,7 @@ test("each level keeps seats that no other level may use", async () => {
 test("a level without queues rejects requests that find no free seat", async () => {
   const { fairness } = setup(10);
   const blocking = new BlockingRequests(fairness);
-  for (let i = 0; i < 20; i++) blocking.send("nobody", callOf("nobody", undefined, []));
+  for (let i = 0; i < 20; i++) blocking.send("nobody", createCall("nobody", undefined, []));
   await nextTick();
   assert.ok(blocking.started.length < 10);
   assert.equal(blocking.started.length + blocking.failed.length, 20);
@@ -167,7 +167,7 @@ test("a list takes more seats if it reads more objects", async () => {
   const { fairness } = setup(600);
   const taken = async (query: string) => {
     let seats = 0;
-    await fairness.run(callOf("a", "/api/v1/pods", undefined, query), async () => {
+    await fairness.run(createCall("a", "/api/v1/pods", undefined, query), async () => {
       seats = [...fairness.levels.values()].reduce((sum, level) => sum + level.seatsRunning, 0);
       return REPLY;
     });
@@ -203,14 +203,14 @@ test("a level's queues may change while requests wait in them", async () => {
     ["none at all", { nominalConcurrencyShares: 10, limitResponse: { type: "Reject" } }],
   ] as const) {
     const { fairness, store } = setup(10);
-    store.seed("prioritylevelconfigurations", levelOf("mine", queueing(64)));
-    store.seed("flowschemas", schemaOf("all", "mine"));
+    store.seed("prioritylevelconfigurations", createLevel("mine", queueing(64)));
+    store.seed("flowschemas", createFlowSchema("all", "mine"));
     const blocking = new BlockingRequests(fairness);
     for (let i = 0; i < 60; i++) blocking.send(`user-${i}`);
     await nextTick();
     const running = blocking.started.length;
     assert.ok(running > 0 && running < 60, what);
-    store.seed("prioritylevelconfigurations", levelOf("mine", changed));
+    store.seed("prioritylevelconfigurations", createLevel("mine", changed));
     for (let i = 0; i < 60; i++) await blocking.finish(1);
     assert.deepEqual([blocking.started.length, blocking.failed], [60, []], what);
   }
@@ -218,8 +218,8 @@ test("a level's queues may change while requests wait in them", async () => {
 
 test("a deleted level finishes its requests and then disappears", async () => {
   const { fairness, store } = setup(10);
-  store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
-  store.seed("flowschemas", schemaOf("all", "mine"));
+  store.seed("prioritylevelconfigurations", createLevel("mine", queueing(8)));
+  store.seed("flowschemas", createFlowSchema("all", "mine"));
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 20; i++) blocking.send("a");
   await nextTick();
@@ -233,16 +233,16 @@ test("a deleted level finishes its requests and then disappears", async () => {
 
 test("mandatory objects apply even if they are deleted, and a subject without a name matches no user", async () => {
   const { fairness, store } = setup(10);
-  store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
+  store.seed("prioritylevelconfigurations", createLevel("mine", queueing(8)));
   const subjects = [{ kind: "User" }, { kind: "Group" }, { kind: "ServiceAccount" }];
   store.seed(
     "flowschemas",
-    schemaOf("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]),
-    schemaOf("dangling", "nowhere"),
+    createFlowSchema("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]),
+    createFlowSchema("dangling", "nowhere"),
   );
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 30; i++) {
-    blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
+    blocking.send("admin", createCall("admin", undefined, ["system:masters"]));
   }
   blocking.send("jane");
   await nextTick();
@@ -252,8 +252,8 @@ test("mandatory objects apply even if they are deleted, and a subject without a 
 
 test("a level with millions of queues keeps only those in use", async () => {
   const { fairness, store } = setup(10);
-  store.seed("prioritylevelconfigurations", levelOf("mine", queueing(10_000_000, 2)));
-  store.seed("flowschemas", schemaOf("all", "mine"));
+  store.seed("prioritylevelconfigurations", createLevel("mine", queueing(10_000_000, 2)));
+  store.seed("flowschemas", createFlowSchema("all", "mine"));
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 200; i++) blocking.send(`user-${i}`);
   await nextTick();
@@ -265,14 +265,14 @@ test("a level with millions of queues keeps only those in use", async () => {
 
 test("if one user floods a level, the requests of another user still wait only briefly", async () => {
   const { clock, fairness, store } = setup(4);
-  store.seed("prioritylevelconfigurations", levelOf("mine", queueing(64, 2, 10)));
-  store.seed("flowschemas", schemaOf("all", "mine"));
+  store.seed("prioritylevelconfigurations", createLevel("mine", queueing(64, 2, 10)));
+  store.seed("flowschemas", createFlowSchema("all", "mine"));
 
   const waits: number[] = [];
   const serve = (user: string, note?: (ms: number) => void) => {
     const sentMs = clock.monotonic();
     return fairness
-      .run(callOf(user), async () => {
+      .run(createCall(user), async () => {
         note?.(clock.monotonic() - sentMs);
         await sleep(clock, 10);
         return REPLY;
@@ -306,18 +306,18 @@ test("if one user floods a level, the requests of another user still wait only b
 
 test("the debug endpoints list levels, queues and waiting requests", async () => {
   const { fairness, store } = setup(10);
-  store.seed("prioritylevelconfigurations", levelOf("mine", queueing(2)));
-  store.seed("flowschemas", schemaOf("all", "mine"));
+  store.seed("prioritylevelconfigurations", createLevel("mine", queueing(2)));
+  store.seed("flowschemas", createFlowSchema("all", "mine"));
 
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 12; i++) blocking.send("jane");
-  blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
+  blocking.send("admin", createCall("admin", undefined, ["system:masters"]));
   await nextTick();
   const running = count(blocking.started, "jane");
 
   const page = (name: string, query = "") => {
     const path = `/debug/api_priority_and_fairness/${name}`;
-    const reply = dumpPage(fairness, callOf("x", path, [], query));
+    const reply = dumpPage(fairness, createCall("x", path, [], query));
     return reply?.type === "document"
       ? String(reply.body)
           .trimEnd()
@@ -364,7 +364,7 @@ test("a request's statistics have its time in the queue, and whether it was reje
   const { clock, fairness } = setup(10);
   const blocking = new BlockingRequests(fairness);
   const calls = Array.from({ length: 20 }, () => ({
-    ...callOf("a"),
+    ...createCall("a"),
     stats: { waitedMs: 0, isThrottled: false },
   }));
   for (const call of calls) blocking.send("a", call);

@@ -256,13 +256,13 @@ export class FlowController {
     const all = withMandatory(storedLevels, MANDATORY_LEVELS);
     const schemas = withMandatory(storedSchemas, MANDATORY_SCHEMAS);
     const limited = all.filter(({ spec }) => spec.type === "Limited");
-    const shares = limited.reduce((sum, { spec }) => sum + sharesOf(spec), 0);
+    const shares = limited.reduce((sum, { spec }) => sum + getShares(spec), 0);
 
     for (const level of this.levels.values()) level.quiescing = true;
     for (const { metadata, spec } of limited) {
-      const limits = limitsOf(
+      const limits = computeLimits(
         spec,
-        Math.ceil((this.config.seats * sharesOf(spec)) / Math.max(1, shares)),
+        Math.ceil((this.config.seats * getShares(spec)) / Math.max(1, shares)),
       );
       const known = this.levels.get(metadata.name);
       if (known) {
@@ -340,10 +340,13 @@ function withMandatory<T extends { metadata: { name: string } }>(
   ];
 }
 
-const sharesOf = ({ limited }: PriorityLevelConfiguration["spec"]): number =>
+const getShares = ({ limited }: PriorityLevelConfiguration["spec"]): number =>
   limited?.nominalConcurrencyShares ?? 30;
 
-function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: number): LevelLimits {
+function computeLimits(
+  { limited }: PriorityLevelConfiguration["spec"],
+  nominal: number,
+): LevelLimits {
   const queuing = limited?.limitResponse?.queuing;
   const borrowing = limited?.borrowingLimitPercent;
   return {

@@ -177,7 +177,7 @@ export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<Aud
         ? undefined
         : {
             ...delivery(flags, "webhook", MAX_POSTS),
-            target: targetOf(webhook, clock),
+            target: loadWebhookTarget(webhook, clock),
             backoffMs: flags["audit-webhook-initial-backoff"],
           },
   };
@@ -250,7 +250,7 @@ function truncation(flags: ParsedFlags, plugin: "log" | "webhook") {
   return { eventMaxBytes, batchMaxBytes };
 }
 
-function targetOf(path: string, clock: Clock): WebhookTarget {
+function loadWebhookTarget(path: string, clock: Clock): WebhookTarget {
   const readText = (name: string) => readFileSync(name, "utf8");
   const { server, tls, credentials } = loadKubeconfig(path, readText);
   return { server, tls, token: bearerToken(credentials, { clock, readFile: readText }) };

@@ -4,7 +4,7 @@ import { BUILTIN_RESOURCES, OPTIONAL_RESOURCES, type ResourceDefinition } from "
 const MATURITIES = ["api/all", "api/ga", "api/beta", "api/alpha"];
 
 /** Returns the keys that select a resource, the most specific one first. */
-function keysOf({ group, version, resource }: ResourceDefinition): string[] {
+function listConfigKeys({ group, version, resource }: ResourceDefinition): string[] {
   const groupVersions = group
     ? [`${group}/${version}`]
     : [version, `/${version}`, `api/${version}`];
@@ -25,14 +25,14 @@ function parse(items: readonly string[]): Map<string, string> {
 
 /** Returns the most specific key that is set for a resource. */
 const decidingKey = (settings: Map<string, string>, def: ResourceDefinition): string =>
-  keysOf(def).find((key) => settings.has(key)) ?? "";
+  listConfigKeys(def).find((key) => settings.has(key)) ?? "";
 
 /** Returns why the flag's items can't be applied, or undefined if they can. */
 export function runtimeConfigProblem(items: readonly string[]): string | undefined {
   const settings = parse(items);
   const known = new Set([
     ...MATURITIES,
-    ...[...BUILTIN_RESOURCES, ...OPTIONAL_RESOURCES].flatMap(keysOf),
+    ...[...BUILTIN_RESOURCES, ...OPTIONAL_RESOURCES].flatMap(listConfigKeys),
   ]);
   for (const [key, value] of settings) {
     if (value !== "true" && value !== "false") return `invalid value ${key}=${value}`;

@@ -37,7 +37,7 @@ export function createGrpcCall(
   { verb, query, body, contentType }: RestEquivalent,
 ): { call: Call; ended: () => void } {
   const abort = new AbortController();
-  const info = infoOf(verb, ref);
+  const info = buildRequestInfo(verb, ref);
   const { headers, session } = grpc;
 
   const call: Call = {
@@ -46,7 +46,7 @@ export function createGrpcCall(
     credentials: {
       ...getCertificateCredentials(session.socket as TLSSocket),
       ...parseBearerToken(headers["authorization"]),
-      ...impersonationOf(headers),
+      ...parseImpersonation(headers),
     },
     contentType,
     accept: undefined,
@@ -75,7 +75,7 @@ export function createGrpcCall(
  * Reads the impersonation headers of a gRPC call. A call has one value for each header, so it can
  * name one group.
  */
-function impersonationOf(
+function parseImpersonation(
   headers: UnaryCall["headers"],
 ): Pick<Credentials, "impersonate"> | undefined {
   const { "impersonate-user": user, "impersonate-group": group } = headers;
@@ -103,7 +103,7 @@ function restPath({ group, version, namespace, resource, name, subresource }: Re
  */
 const WITHOUT_NAME = new Set(["list", "deletecollection"]);
 
-function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
+function buildRequestInfo(verb: string, ref: ResourceRef | undefined): RequestInfo {
   const { group = "", version = "", resource = "", subresource = "" } = ref ?? {};
   const name = WITHOUT_NAME.has(verb) ? "" : (ref?.name ?? "");
   // For a Namespace object, the request's namespace is the object's own name, as over REST.

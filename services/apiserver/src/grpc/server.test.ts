@@ -68,7 +68,7 @@ after(() => server.stop());
  * Sends a request with this certificate and token, and returns the credentials that the server
  * passes on.
  */
-async function credentialsOf(pair?: KeyPair, authorization?: string) {
+async function captureCredentials(pair?: KeyPair, authorization?: string) {
   const channel = new Channel(`https://127.0.0.1:${server.port}`, {
     clock: systemClock,
     dial: hotPathDial,
@@ -88,7 +88,7 @@ async function credentialsOf(pair?: KeyPair, authorization?: string) {
 
 test("a caller is identified by its certificate or token, and a certificate of an unknown CA is rejected", async () => {
   const pair = issue(ca, { subject, usages: ["client"] }, env);
-  const jane = await credentialsOf(pair);
+  const jane = await captureCredentials(pair);
   const fingerprint = createHash("sha256").update(new X509Certificate(pair.cert).raw).digest("hex");
   const notAfterMs = new X509Certificate(pair.cert).validToDate.getTime();
   assert.deepEqual(jane.credentials, {
@@ -98,11 +98,11 @@ test("a caller is identified by its certificate or token, and a certificate of a
     [jane.userAgent, jane.uri, jane.sourceIps],
     ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]],
   );
-  assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, {
+  assert.deepEqual((await captureCredentials(undefined, "Bearer abc")).credentials, {
     bearerToken: "abc",
   });
   assert.deepEqual(
-    (await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials,
+    (await captureCredentials(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials,
     { badCertificate: true },
   );
   assert.deepEqual(warnings, [

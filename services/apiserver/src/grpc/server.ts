@@ -62,7 +62,7 @@ export function startGrpc(
   const keepalive = { clock: deps.clock, periodMs: KEEPALIVE_MS };
   return startServer({
     address,
-    tls: tlsOf(certificates, tlsPolicy, deps),
+    tls: createServerTls(certificates, tlsPolicy, deps),
     services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
@@ -83,7 +83,11 @@ export function startGrpc(
   });
 }
 
-function tlsOf(certificates: Certificates, policy: TlsPolicy, { clock, log }: GrpcDeps): ServerTls {
+function createServerTls(
+  certificates: Certificates,
+  policy: TlsPolicy,
+  { clock, log }: GrpcDeps,
+): ServerTls {
   const { current } = certificates;
   let renewed: CertificateTexts | undefined;
   certificates.onRenewed((texts) => {

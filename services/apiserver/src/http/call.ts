@@ -86,7 +86,7 @@ class HttpCall implements Call {
     let body: Promise<Uint8Array> | undefined;
     this.body = () => (body ??= readBody(request));
 
-    this.auditId = auditIdOf(headers["audit-id"], random);
+    this.auditId = resolveAuditId(headers["audit-id"], random);
     this.uri = target;
     this.request = request;
     this.disconnection = disconnection;
@@ -134,7 +134,7 @@ export class Disconnection {
 }
 
 /** Returns the request's audit ID. A proxy in front of this server may have set one already. */
-function auditIdOf(header: string | string[] | undefined, random: Random): string {
+function resolveAuditId(header: string | string[] | undefined, random: Random): string {
   return typeof header === "string" && header !== "" && header.length <= MAX_AUDIT_ID_LENGTH
     ? header
     : uuid(random);

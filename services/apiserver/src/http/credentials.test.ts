@@ -22,13 +22,13 @@ test("a certificate's CN is the user, and each O is a group", () => {
 });
 
 /** Creates the headers of a request in the form that Node provides. */
-const requestOf = (...lines: [string, string][]) => ({
+const createRequest = (...lines: [string, string][]) => ({
   headers: Object.fromEntries(lines.map(([name, value]) => [name.toLowerCase(), value])),
   rawHeaders: lines.flat(),
 });
 const check = (lines: [string, string][], expected: object) =>
   test(JSON.stringify(lines), () =>
-    assert.deepEqual(readCredentials({}, requestOf(...lines)), expected),
+    assert.deepEqual(readCredentials({}, createRequest(...lines)), expected),
   );
 
 check([], {});
@@ -55,7 +55,7 @@ check(
 test("a WebSocket client can send its token as a subprotocol, which is then stripped", () => {
   const secret = `base64url.bearer.authorization.k8s.io.${Buffer.from("abc").toString("base64url")}`;
   const offer = (protocols: string, upgrade = "websocket") => {
-    const request = requestOf(["Upgrade", upgrade], ["Sec-WebSocket-Protocol", protocols]);
+    const request = createRequest(["Upgrade", upgrade], ["Sec-WebSocket-Protocol", protocols]);
     const { bearerToken } = readCredentials({}, request);
     return [bearerToken, request.headers["sec-websocket-protocol"]];
   };
@@ -77,7 +77,8 @@ const config = {
 const proxied = (lines: [string, string][], expected: object | undefined) =>
   test(`a front proxy sends ${JSON.stringify(lines)}`, () =>
     assert.deepEqual(
-      readCredentials({ proxy: { commonName: "p", config } }, requestOf(...lines)).frontProxy?.user,
+      readCredentials({ proxy: { commonName: "p", config } }, createRequest(...lines)).frontProxy
+        ?.user,
       expected,
     ));
 
@@ -107,4 +108,7 @@ proxied(
   },
 );
 test("only a front proxy may name a user in its headers", () =>
-  assert.equal(readCredentials({}, requestOf(["X-Remote-User", "jane"])).frontProxy, undefined));
+  assert.equal(
+    readCredentials({}, createRequest(["X-Remote-User", "jane"])).frontProxy,
+    undefined,
+  ));

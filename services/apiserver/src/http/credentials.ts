@@ -98,7 +98,7 @@ export function readCredentials(
   { proxy, ...certificate }: CertificateCredentials,
   { headers, rawHeaders }: Pick<IncomingMessage, "headers" | "rawHeaders">,
 ): Credentials {
-  const impersonate = impersonationOf(rawHeaders);
+  const impersonate = parseImpersonation(rawHeaders);
   const user = proxy && proxiedUser(proxy.config, rawHeaders);
   return {
     ...certificate,
@@ -140,7 +140,7 @@ function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "
 
 const EXTRA = "impersonate-extra-";
 
-function impersonationOf(headers: RawHeaders): Credentials["impersonate"] {
+function parseImpersonation(headers: RawHeaders): Credentials["impersonate"] {
   if (!headers.some((name, at) => at % 2 === 0 && /^impersonate-/i.test(name))) return undefined;
   const extra = new Map<string, string[]>();
   for (const [name, value] of pairs(headers)) {

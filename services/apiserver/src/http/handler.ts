@@ -117,7 +117,7 @@ export class HttpHandler {
           error instanceof PlainTextError ? error : renderStatus(status, call.accept);
         this.discardBody(request, response);
         await send(request, response, status.code, contentType, body, {
-          ...headersOf(call),
+          ...buildResponseHeaders(call),
           ...statusHeaders(status),
         });
       }
@@ -135,11 +135,11 @@ export class HttpHandler {
     switch (reply.type) {
       case "document":
         return send(request, response, reply.code, reply.contentType, reply.body, {
-          ...headersOf(call),
+          ...buildResponseHeaders(call),
           ...reply.headers,
         });
       case "stream":
-        for (const [name, value] of Object.entries(headersOf(call))) {
+        for (const [name, value] of Object.entries(buildResponseHeaders(call))) {
           response.setHeader(name, value);
         }
         return reply.serve(response);
@@ -169,7 +169,7 @@ export class HttpHandler {
           reply.type === "object" ? reply.code : 200,
           contentType,
           body,
-          headersOf(call),
+          buildResponseHeaders(call),
         );
       }
     }
@@ -186,7 +186,7 @@ export class HttpHandler {
       format,
       includeObject: call.query.get("includeObject"),
       now: () => clock.now(),
-      headers: headersOf(call),
+      headers: buildResponseHeaders(call),
     };
     return writeWatch(response, reply.definition, reply.source, options);
   }
@@ -307,7 +307,7 @@ function rejectInvalidTimeout({ query }: Call): void {
 const shuttingDown = () =>
   apiError("ServiceUnavailable", "apiserver is shutting down", { retryAfterSeconds: 1 });
 
-const headersOf = (call: Call): Record<string, string | string[]> => {
+const buildResponseHeaders = (call: Call): Record<string, string | string[]> => {
   const headers: Record<string, string | string[]> = call.responseHeaders;
   headers["Audit-Id"] = call.auditId;
   return call.warnings.length === 0 ? headers : { ...headers, ...warningHeaders(call.warnings) };

@@ -198,8 +198,8 @@ export class RequestMetrics {
   }
 
   private seriesOf(info: RequestInfo, dryRun: boolean): RequestSeries {
-    const scope = scopeOf(info);
-    const key = `${verbOf(info)} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
+    const scope = getScope(info);
+    const key = `${getVerbLabel(info)} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
     let found = this.series.get(key);
     if (found) return found;
     const labels = this.labelsOf(info, scope, dryRun);
@@ -215,7 +215,7 @@ export class RequestMetrics {
   private labelsOf(info: RequestInfo, scope: string, dryRun: boolean): Labels {
     const served = info.isResource && this.isServed(info);
     return {
-      verb: verbOf(info),
+      verb: getVerbLabel(info),
       dry_run: dryRun ? "All" : "",
       group: served ? info.group : "",
       version: served ? info.version : "",
@@ -248,9 +248,9 @@ export class RequestMetrics {
   }
 }
 
-const verbOf = ({ verb }: RequestInfo): string => VERBS.get(verb) ?? "other";
+const getVerbLabel = ({ verb }: RequestInfo): string => VERBS.get(verb) ?? "other";
 
-function scopeOf(info: RequestInfo): string {
+function getScope(info: RequestInfo): string {
   if (!info.isResource) return "";
   if (info.name !== "") return "resource";
   return info.namespace === "" ? "cluster" : "namespace";

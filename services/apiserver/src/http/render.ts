@@ -42,13 +42,16 @@ export function render(
   if (format.media === "yaml") {
     return {
       contentType: "application/yaml",
-      body: Buffer.from(yamlText(objectOf(reply, options))),
+      body: Buffer.from(yamlText(buildResponseObject(reply, options))),
     };
   }
   if (format.media === "protobuf") {
-    return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };
+    return {
+      contentType: PROTOBUF_MEDIA_TYPE,
+      body: renderProtobuf(buildResponseObject(reply, options)),
+    };
   }
-  return { contentType: "application/json", body: jsonOf(reply, options) };
+  return { contentType: "application/json", body: renderJson(reply, options) };
 }
 
 /**
@@ -87,7 +90,7 @@ export function renderStatus(status: Status, accept: string | undefined): Render
   return { contentType: "application/json", body: Buffer.from(`${jsonText(status)}\n`) };
 }
 
-function jsonOf(
+function renderJson(
   reply: Extract<Reply, { type: "object" | "list" }>,
   options: RenderOptions,
 ): Buffer {
@@ -96,10 +99,10 @@ function jsonOf(
     if (reply.entry) return Buffer.concat([reply.entry.json, NEWLINE]);
     return Buffer.from(`${jsonText(reply.object)}\n`);
   }
-  return Buffer.from(`${jsonText(objectOf(reply, options))}\n`);
+  return Buffer.from(`${jsonText(buildResponseObject(reply, options))}\n`);
 }
 
-function objectOf(
+function buildResponseObject(
   reply: Extract<Reply, { type: "object" | "list" }>,
   options: RenderOptions,
 ): object {
@@ -133,7 +136,7 @@ function objectOf(
   }
 
   if (reply.type === "object") return reply.object;
-  const items = objects.map((object) => itemOf(reply.definition, object));
+  const items = objects.map((object) => toListItem(reply.definition, object));
   return {
     kind: reply.definition.listKind,
     apiVersion: getApiVersion(reply.definition),
@@ -188,7 +191,10 @@ function listJson(
   );
   const texts = entries.map((entry) => {
     if (startsWith(entry.json, opening)) return entry.json;
-    return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);
+    return Buffer.concat([
+      opening,
+      Buffer.from(jsonText(toListItem(def, entry.object))).subarray(1),
+    ]);
   });
 
   // Each item is copied once, directly to its final offset. It gets a new opening brace, and all
@@ -217,7 +223,7 @@ function startsWith(bytes: Buffer, start: Buffer): boolean {
  * Returns an object as an item of a list. As in upstream, only custom resources name their kind
  * there.
  */
-function itemOf(def: ResourceDefinition, object: KubeObject): object {
+function toListItem(def: ResourceDefinition, object: KubeObject): object {
   if (def.custom) return object;
   const { kind: _, apiVersion: __, ...fields } = object;
   return fields;

@@ -17,19 +17,19 @@ const MAX_BLOCK_DEPTH = 32;
 const MAX_SIMPLE_KEY_CHARS = 1_000;
 
 export function yamlText(object: object): string {
-  if (weightOf(object, 1) > MAX_READABLE_WEIGHT) return `${quotedYaml(object, "", 0)}\n`;
+  if (computeWeight(object, 1) > MAX_READABLE_WEIGHT) return `${quotedYaml(object, "", 0)}\n`;
 
   // Go's YAML library sorts keys, and quotes strings that YAML 1.1 would read as another type, such
   // as "yes".
   return stringify(object, { sortMapEntries: true, indentSeq: false, version: "1.1" });
 }
 
-function weightOf(value: unknown, depth: number): number {
+function computeWeight(value: unknown, depth: number): number {
   let weight = depth * LEVEL_WEIGHT + (typeof value === "string" ? value.length : 0);
   if (typeof value !== "object" || value === null) return weight;
   for (const key of Object.keys(value)) {
     if (weight > MAX_READABLE_WEIGHT) break;
-    weight += key.length + weightOf((value as Record<string, unknown>)[key], depth + 1);
+    weight += key.length + computeWeight((value as Record<string, unknown>)[key], depth + 1);
   }
   return weight;
 }

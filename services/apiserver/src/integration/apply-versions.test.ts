@@ -16,7 +16,7 @@ const APPLY = "application/apply-patch+yaml";
 const NAMES = { v1: ["size", "chroma", "box"], v2: ["replicas", "color", "crate"] } as const;
 type Version = keyof typeof NAMES;
 
-function versionOf(name: Version, served = true, box: object = {}) {
+function createVersion(name: Version, served = true, box: object = {}) {
   const [number, text, object] = NAMES[name];
   const properties = {
     [number]: { type: "integer" },
@@ -65,7 +65,7 @@ async function define(shortName: string, versions: object[]): Promise<void> {
     versions,
     conversion: { strategy: "Webhook", webhook },
   };
-  const crd = clientOf(
+  const crd = createClient(
     "apiextensions.k8s.io/v1",
     "CustomResourceDefinition",
     "customresourcedefinitions/widgets.example.com",
@@ -77,7 +77,7 @@ async function define(shortName: string, versions: object[]): Promise<void> {
   );
 }
 
-function clientOf(apiVersion: string, kind: string, rest: string) {
+function createClient(apiVersion: string, kind: string, rest: string) {
   const path = `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/${rest}`;
   const metadata = { name: rest.split("/").at(-1) };
   return {
@@ -96,7 +96,7 @@ function clientOf(apiVersion: string, kind: string, rest: string) {
 
 function widget(name: string) {
   const inVersion = (version: Version) =>
-    clientOf(`example.com/${version}`, "Widget", `namespaces/default/widgets/${name}`);
+    createClient(`example.com/${version}`, "Widget", `namespaces/default/widgets/${name}`);
   return { v1: inVersion("v1"), v2: inVersion("v2") };
 }
 
@@ -117,7 +117,7 @@ before(async () => {
   admin = Caller.admin(harness);
   await hooks.start(harness);
   hooks.handlers.set("/convert", convert);
-  await define("both", [versionOf("v1"), versionOf("v2")]);
+  await define("both", [createVersion("v1"), createVersion("v2")]);
 });
 after(() => {
   hooks.stop();
@@ -199,7 +199,7 @@ test("while the webhook fails, an apply is rejected, and an update succeeds with
 
 test("the target of an autoscaler in v1 is one of its metrics in v2", async () => {
   const inVersion = (version: string) =>
-    clientOf(
+    createClient(
       `autoscaling/${version}`,
       "HorizontalPodAutoscaler",
       "namespaces/default/horizontalpodautoscalers/web",
@@ -234,7 +234,7 @@ test("the target of an autoscaler in v1 is one of its metrics in v2", async () =
 
 test("a write through one group of events removes the managers of the other", async () => {
   const inGroup = (apiVersion: string) =>
-    clientOf(apiVersion, "Event", "namespaces/default/events/started");
+    createClient(apiVersion, "Event", "namespaces/default/events/started");
   await inGroup("v1").apply("a", {
     involvedObject: { kind: "Pod", name: "p", namespace: "default" },
     message: "m",
@@ -249,8 +249,8 @@ test("when an object becomes atomic, the owners of its fields own the entire obj
   const { v1 } = widget("atomic");
   await v1.apply("a", { spec: { size: 1, box: { x: "1" } } });
   await define("atomic", [
-    versionOf("v1", true, { "x-kubernetes-map-type": "atomic" }),
-    versionOf("v2"),
+    createVersion("v1", true, { "x-kubernetes-map-type": "atomic" }),
+    createVersion("v2"),
   ]);
   assert.match(
     (await v1.apply("b", { spec: { box: { y: "2" } } })).json.message,
@@ -266,12 +266,12 @@ test("managers keep their fields while their version isn't served, and lose them
   const { v1, v2 } = widget("retired");
   await v2.apply("b", { spec: { replicas: 1 } });
   await v1.apply("a", { spec: { chroma: "red" } });
-  await define("unserved", [versionOf("v1"), versionOf("v2", false)]);
+  await define("unserved", [createVersion("v1"), createVersion("v2", false)]);
   assert.match(
     (await v1.apply("c", { spec: { size: 2 } })).json.message,
     /conflict with "b": .spec.replicas$/,
   );
-  await define("removed", [versionOf("v1")]);
+  await define("removed", [createVersion("v1")]);
   // Upstream rejects every apply from now on, until an update has removed all managers.
   assert.deepEqual(owners(await v1.apply("c", { spec: { size: 2 } })), { a: "chroma", c: "size" });
 });

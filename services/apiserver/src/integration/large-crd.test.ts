@@ -5,7 +5,7 @@ import { measure } from "./cost/measure.ts";
 
 const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
-const crdOf = (properties: object) => ({
+const createCrd = (properties: object) => ({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
   metadata: { name: "as.example.org" },
@@ -27,11 +27,11 @@ const crdOf = (properties: object) => ({
 const send = (request: Request) => measure({ name: "CRD", build: () => [request] }, 0);
 
 /** Writes block style, as generators of CustomResourceDefinitions do. */
-function yamlOf(value: unknown, indent = ""): string {
+function renderYaml(value: unknown, indent = ""): string {
   if (typeof value !== "object" || value === null) return ` ${value}`;
   const lines = Object.entries(value).map(
     ([key, inner]) =>
-      `\n${indent}${Array.isArray(value) ? "-" : `${key}:`}${yamlOf(inner, `${indent}  `)}`,
+      `\n${indent}${Array.isArray(value) ? "-" : `${key}:`}${renderYaml(inner, `${indent}  `)}`,
   );
   return lines.join("");
 }
@@ -39,7 +39,7 @@ function yamlOf(value: unknown, indent = ""): string {
 test("the patterns of a CustomResourceDefinition have a common limit, in which equal ones count once", async () => {
   const codeOf = async (pattern: (index: number) => string) => {
     const body = JSON.stringify(
-      crdOf(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))),
+      createCrd(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))),
     );
     return (await send({ method: "POST", uri: CRDS, body })).code;
   };
@@ -56,7 +56,7 @@ test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON a
     description,
     pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$",
   });
-  const crd = crdOf(
+  const crd = createCrd(
     buildMap(240, () => ({ type: "object", description, properties: buildMap(20, field) })),
   );
 
@@ -66,7 +66,7 @@ test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON a
     contentType: MEDIA.apply,
   };
   const json = JSON.stringify(crd);
-  const yaml = yamlOf(crd);
+  const yaml = renderYaml(crd);
   assert.ok(json.length > 1_400_000);
 
   for (const request of [

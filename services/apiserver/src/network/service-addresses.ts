@@ -111,7 +111,7 @@ export class ServiceAddresses {
     const range = ip && this.ranges(getIpFamily(address)).find((each) => rangeIncludes(each, ip));
     if (!range) return undefined;
     const offset = ip.value - range.address;
-    return offset === 0n || offset > lastOf(range) ? undefined : { range, offset };
+    return offset === 0n || offset > getLastUsableOffset(range) ? undefined : { range, offset };
   }
 
   /** Returns the ready ranges of an IP family. */
@@ -126,7 +126,7 @@ export class ServiceAddresses {
   }
 
   private allocatorFor(range: IpRange): Allocator {
-    const last = Math.min(Number(lastOf(range)), MAX_DYNAMIC_ADDRESSES);
+    const last = Math.min(Number(getLastUsableOffset(range)), MAX_DYNAMIC_ADDRESSES);
     const reserved =
       last < STATIC_BAND_THRESHOLD ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
     return new Allocator(this.deps.store, this.deps.random, this.records(range), {
@@ -168,7 +168,8 @@ export class ServiceAddresses {
  * The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the
  * network address.
  */
-const lastOf = (range: IpRange): bigint => countAddresses(range) - (range.bits === 32 ? 2n : 1n);
+const getLastUsableOffset = (range: IpRange): bigint =>
+  countAddresses(range) - (range.bits === 32 ? 2n : 1n);
 
 /** Returns the canonical form of an address, which is the name of its IPAddress. */
 const canonical = (address: string): string => {

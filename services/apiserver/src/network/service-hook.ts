@@ -61,21 +61,26 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
       return old
         ? [
             ...claims,
-            ...(await release(network, ownerOf(object), allocationsOf(old), allocationsOf(object))),
+            ...(await release(
+              network,
+              getOwnerKey(object),
+              listAllocations(old),
+              listAllocations(object),
+            )),
           ]
         : claims;
     },
     beforeDryRun: simulate(false),
     checkWrite: simulate(true),
     beforeRemove: (object) =>
-      release(network, ownerOf(object), allocationsOf(object), { addresses: [], ports: [] }),
+      release(network, getOwnerKey(object), listAllocations(object), { addresses: [], ports: [] }),
   };
 }
 
-const ownerOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
+const getOwnerKey = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 /** Returns the Service's name. It has one, since validation runs before allocation. */
-const nameOf = ({ metadata }: Service): string => metadata.name!;
+const getServiceName = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
 const hasPorts = (type: string | undefined): boolean =>
   type === "NodePort" || type === "LoadBalancer";
@@ -94,7 +99,7 @@ async function allocate(
     const errors = new FieldErrors();
     initIpFamilies(spec, old?.spec, network.families, errors);
     if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) {
-      throw invalidError("", "Service", nameOf(service), errors);
+      throw invalidError("", "Service", getServiceName(service), errors);
     }
     if (spec.clusterIP !== "None") await allocateAddresses(network, service, old, claims);
   }
@@ -105,7 +110,7 @@ async function allocate(
     internalError(`failed to allocate requested HealthCheck NodePort ${port}: ${why}`);
   spec.healthCheckNodePort = await allocatePort(
     network,
-    ownerOf(service as KubeObject),
+    getOwnerKey(service as KubeObject),
     port,
     claims,
     reject,
@@ -151,7 +156,7 @@ async function allocateAddress(
   requested: string | undefined,
   claims: AuxiliaryWrite[],
 ): Promise<string> {
-  const owner = ownerOf(service as KubeObject);
+  const owner = getOwnerKey(service as KubeObject);
   if (requested === undefined) {
     const choice = await addresses.claimAny(owner, family, claims);
     if (!choice) throw rangeFull("serviceIP");
@@ -165,7 +170,7 @@ async function allocateAddress(
       service.spec.clusterIPs,
       `failed to allocate IP ${requested}: ${why}`,
     );
-    return invalidError("", "Service", nameOf(service), errors);
+    return invalidError("", "Service", getServiceName(service), errors);
   };
   const claim = await addresses.claim(requested, owner);
   if (claim === "outside") throw reject("the provided network does not match the current range");
@@ -247,12 +252,12 @@ async function allocatePorts(
     const reject = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
-      return invalidError("", "Service", nameOf(service), errors);
+      return invalidError("", "Service", getServiceName(service), errors);
     };
 
     port.nodePort = await allocatePort(
       network,
-      ownerOf(service as KubeObject),
+      getOwnerKey(service as KubeObject),
       port.nodePort,
       claims,
       reject,
@@ -267,7 +272,7 @@ interface Allocations {
   ports: number[];
 }
 
-const allocationsOf = (service: KubeObject): Allocations => ({
+const listAllocations = (service: KubeObject): Allocations => ({
   addresses: listIpAddressNames(service),
   ports: getNodePorts(service),
 });

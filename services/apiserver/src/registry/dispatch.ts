@@ -68,7 +68,7 @@ export async function dispatch(
   // For authorization, "/api/v1/namespaces/x" is a request in namespace x. But the Namespace object
   // itself has no namespace.
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
-  const operation = operationOf(special, scoped, def);
+  const operation = resolveOperation(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
   const context = isMutating(info) ? { ...ctx, signal: call.signal } : ctx;
   if (def.withoutHidden && info.subresource === "") {
@@ -111,7 +111,11 @@ function withNamespace(call: Call, namespace: string): Call {
   return Object.create(call, { info: { value: { ...call.info, namespace } } }) as Call;
 }
 
-function operationOf(special: SpecialOperations, call: Call, def: ResourceDefinition): Operation {
+function resolveOperation(
+  special: SpecialOperations,
+  call: Call,
+  def: ResourceDefinition,
+): Operation {
   const { info } = call;
   if (info.subresource === "") {
     const override = special.get(`${def.group}/${def.resource}:${info.verb}`);

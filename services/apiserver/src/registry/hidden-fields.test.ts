@@ -4,11 +4,11 @@ import type { KubeObject, Service } from "@flotilla/api";
 import { apiFixture } from "./testing/api.ts";
 
 const SERVICES = "/api/v1/namespaces/ns/services";
-const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
+const getTrafficPolicy = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
 
 test("an ExternalName Service only exposes its internalTrafficPolicy through the status subresource", async () => {
   const { request: send, watch } = apiFixture();
-  const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
+  const { seen, stop } = await watch(`${SERVICES}?watch=1`, getTrafficPolicy);
   const spec = {
     type: "ExternalName",
     externalName: "example.com",
@@ -26,7 +26,7 @@ test("an ExternalName Service only exposes its internalTrafficPolicy through the
     ...(await send("GET", SERVICES)),
     await send("GET", `${SERVICES}/a/status`),
   ];
-  assert.deepEqual(shown.map(policyOf), [undefined, undefined, undefined, "Local"]);
+  assert.deepEqual(shown.map(getTrafficPolicy), [undefined, undefined, undefined, "Local"]);
   assert.deepEqual(seen, ["ADDED undefined"]);
   stop();
 });

@@ -63,7 +63,7 @@ export function writeOptions(call: Call, apply = false): WriteOptions {
 
   return {
     dryRun: dryRun.length > 0,
-    manager: manager || managerOf(call.userAgent),
+    manager: manager || deriveFieldManager(call.userAgent),
     fieldValidation: (validation || "Warn") as FieldValidation,
     force: isTrue(force),
   };
@@ -91,7 +91,7 @@ function checkManager(manager: string, errors: FieldErrors): void {
  * Returns the default field manager. If a client names no field manager, the first word of its user
  * agent is used, such as "kubectl".
  */
-function managerOf(userAgent: string): string {
+function deriveFieldManager(userAgent: string): string {
   return (userAgent.split("/")[0] || "unknown").slice(0, MAX_MANAGER_BYTES);
 }
 

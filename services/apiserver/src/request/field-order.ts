@@ -7,7 +7,7 @@ import type { FieldError, FieldErrors } from "@flotilla/api";
  *   fields come first.
  */
 export function sortByField(errors: FieldErrors, order: readonly string[]): void {
-  const keyed = errors.list.map((error) => ({ error, ...sortKeyOf(error, order) }));
+  const keyed = errors.list.map((error) => ({ error, ...computeSortKey(error, order) }));
   keyed.sort(
     (a, b) =>
       a.list - b.list || a.item - b.item || a.member - b.member || byInner(a.inner, b.inner),
@@ -35,7 +35,7 @@ interface SortKey {
  * Returns the key by which a field error is sorted. Items of a list are checked one by one. So the
  * list counts first, then the item, and then the field in it.
  */
-function sortKeyOf({ type, field }: FieldError, order: readonly string[]): SortKey {
+function computeSortKey({ type, field }: FieldError, order: readonly string[]): SortKey {
   const plain = field.replace(/\[\d+\]/g, "");
   const parents = order.filter((known) => isWithin(plain, known));
   if (parents.length === 0) return { list: -1, item: 0, member: 0, inner: [] };

@@ -36,7 +36,7 @@ export function negotiate(
 ): Format {
   if (!accept || accept === "application/json" || accept === "*/*") return JSON_OBJECT;
   for (const entry of byPreference(accept)) {
-    const format = formatOf(entry);
+    const format = parseFormat(entry);
     if (
       format &&
       (protobuf || format.media !== "protobuf") &&
@@ -64,7 +64,7 @@ function byPreference(accept: string): string[] {
     .map(({ entry }) => entry);
 }
 
-function formatOf(entry: string): Format | undefined {
+function parseFormat(entry: string): Format | undefined {
   const [type = "", ...rest] = entry.split(";").map((part) => part.trim());
   const media = MEDIA.get(type.toLowerCase());
   if (!media) return undefined;

@@ -85,11 +85,11 @@ export function parseRequestInfo(
   info.name = segments[1] ?? "";
   info.subresource = segments[2] ?? "";
   info.rest = segments.slice(3).join("/");
-  info.verb = verbOf(method, info, query, watchPrefix);
+  info.verb = resolveVerb(method, info, query, watchPrefix);
   return info;
 }
 
-function verbOf(
+function resolveVerb(
   method: string,
   info: RequestInfo,
   query: URLSearchParams,

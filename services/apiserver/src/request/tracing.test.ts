@@ -9,7 +9,7 @@ import { traceRequest } from "./tracing.ts";
 const CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4737-00f067aa0ba902b7-01";
 
 /** Returns the span of a request that fails with this error. */
-async function spanOf(user: User, path: string, error = apiError("NotFound", "not found")) {
+async function recordSpan(user: User, path: string, error = apiError("NotFound", "not found")) {
   const span: SpanOptions & { name?: string; error?: string } = {};
   const tracer: Pick<Tracer, "start" | "activate"> = {
     start(name, options) {
@@ -32,7 +32,7 @@ async function spanOf(user: User, path: string, error = apiError("NotFound", "no
 
 test("only privileged users and components may choose the trace, and the spans of others link to theirs", async () => {
   const contextOf = async (name: string, group: string) => {
-    const { parent, link } = await spanOf(
+    const { parent, link } = await recordSpan(
       { name, groups: ["system:authenticated", group] },
       "/version",
     );
@@ -54,13 +54,16 @@ test("only privileged users and components may choose the trace, and the spans o
 
 test("a span is named after its route, and only fails with the server", async () => {
   const user = { name: "a", groups: [] };
-  const { name, error } = await spanOf(user, "/apis/apps/v1/namespaces/shop/deployments/web/scale");
+  const { name, error } = await recordSpan(
+    user,
+    "/apis/apps/v1/namespaces/shop/deployments/web/scale",
+  );
   assert.deepEqual(
     [name, error],
     ["GET /apis/apps/v1/namespaces/{:namespace}/deployments/{:name}/scale", undefined],
   );
   assert.equal(
-    (await spanOf(user, "/api/v1/pods", apiError("InternalError", "no leader"))).error,
+    (await recordSpan(user, "/api/v1/pods", apiError("InternalError", "no leader"))).error,
     "no leader",
   );
 });

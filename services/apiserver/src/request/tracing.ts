@@ -34,7 +34,7 @@ export async function traceRequest(
 ): Promise<Reply> {
   const { info, user, traceparent } = call;
   const method = Object.hasOwn(METHODS, info.verb) ? METHODS[info.verb] : info.verb.toUpperCase();
-  const span = tracer.start(info.isResource ? `${method} ${routeOf(info)}` : `${method}`, {
+  const span = tracer.start(info.isResource ? `${method} ${formatRoute(info)}` : `${method}`, {
     ...(mayChooseTrace(user) ? { parent: traceparent } : { link: traceparent }),
     kind: "server",
     attributes: {
@@ -70,7 +70,14 @@ const mayChooseTrace = ({ name, groups }: User): boolean =>
   groups.some((group) => PRIVILEGED_GROUPS.includes(group) || COMPONENT_GROUPS.includes(group));
 
 /** Returns the path without names, such as /api/v1/namespaces/{:namespace}/pods/{:name}/status. */
-function routeOf({ group, version, namespace, resource, name, subresource }: RequestInfo): string {
+function formatRoute({
+  group,
+  version,
+  namespace,
+  resource,
+  name,
+  subresource,
+}: RequestInfo): string {
   const root = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
   const parts = [
     root,

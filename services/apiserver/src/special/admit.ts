@@ -146,7 +146,7 @@ type Options = Record<string, boolean | string | string[] | number[]>;
 const FLAGS = new Set(["stdin", "stdout", "stderr", "tty"]);
 
 /** Converts query parameters to an object, so that admission can read them. */
-function optionsOf(query: URLSearchParams): Options {
+function toOptions(query: URLSearchParams): Options {
   const values = (name: string): Options[string] => {
     const all = query.getAll(name);
     if (name === "command") return all;
@@ -175,7 +175,7 @@ function writeOptions(
  */
 export function connecting(authorizer: Authorizer, kind: string, operation: Operation): Operation {
   return async (ctx, call, def) => {
-    const object = { kind, apiVersion: "v1", ...optionsOf(call.query) } as KubeObject;
+    const object = { kind, apiVersion: "v1", ...toOptions(call.query) } as KubeObject;
     const before = JSON.stringify(object);
     await admitConnection(ctx, call, def, kind, object);
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);

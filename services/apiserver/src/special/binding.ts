@@ -52,7 +52,7 @@ export async function bindPod(
       if (call.info.name !== "" && call.info.name !== binding.metadata.name) {
         throw apiError("BadRequest", "name in URL does not match name in Binding object");
       }
-      return nodeOf(binding);
+      return readTargetNode(binding);
     },
   );
 
@@ -90,7 +90,7 @@ export async function bindPod(
  * Returns the name of the node.
  * @throws ApiError without a reason, as upstream, if the target isn't a node
  */
-function nodeOf(binding: KubeObject): string {
+function readTargetNode(binding: KubeObject): string {
   const { kind, name } = (binding["target"] ?? {}) as { kind?: string; name?: string };
   const problems: string[] = [];
   if (kind && kind !== "Node") {

@@ -114,7 +114,7 @@ async function probeMember(
   }
 }
 
-async function statusOf({ name, probe }: Component): Promise<ComponentStatus> {
+async function probeComponent({ name, probe }: Component): Promise<ComponentStatus> {
   const health = await probe();
   const condition =
     "message" in health
@@ -133,7 +133,7 @@ export function componentStatusOperations(components: readonly Component[]): [st
   const list: Operation = async (_ctx, call, definition) => {
     const labels = parseLabelSelector(call.query.get("labelSelector") ?? "");
     const fields = parseFieldSelector(definition, call.query.get("fieldSelector") ?? "");
-    const statuses = await Promise.all(components.map(statusOf));
+    const statuses = await Promise.all(components.map(probeComponent));
     const entries = statuses
       .filter(
         (object) => labels.matches(object.metadata.labels) && fields.matches(object as KubeObject),
@@ -144,7 +144,7 @@ export function componentStatusOperations(components: readonly Component[]): [st
   const get: Operation = async (_ctx, call, definition) => {
     const component = components.find(({ name }) => name === call.info.name);
     if (!component) throw notFound(definition, call.info.name);
-    return { type: "object", code: 200, definition, object: await statusOf(component) };
+    return { type: "object", code: 200, definition, object: await probeComponent(component) };
   };
   return [
     ["/componentstatuses:list", list],

@@ -56,7 +56,7 @@ export async function evictPod(
     throw apiError("BadRequest", "name in URL does not match name in Eviction object");
   }
 
-  const dryRun = write.dryRun || (optionsOf(eviction, name).dryRun ?? []).length > 0;
+  const dryRun = write.dryRun || (readDeleteOptions(eviction, name).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(ctx, pods, namespace, name);
   removeSystemFields(eviction.metadata);
@@ -68,7 +68,7 @@ export async function evictPod(
     call,
     { definition: pods, kind: EVICTION, dryRun },
     eviction,
-    () => optionsOf(eviction, name),
+    () => readDeleteOptions(eviction, name),
   );
 
   const admitted = { ...ctx, admission: NO_ADMISSION };
@@ -110,7 +110,7 @@ export async function evictPod(
  * Returns an eviction's DeleteOptions.
  * @throws ApiError Invalid
  */
-function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
+function readDeleteOptions(eviction: KubeObject, name: string): DeleteOptionsBody {
   const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
   if (options[IGNORE_READ_ERROR]) {
     const errors = new FieldErrors();

@@ -48,13 +48,13 @@ export function reviews(
     review(
       (call, object) => ({
         ...object,
-        status: accessStatus(authorizer, userOf(call, specOf(object)), specOf(object)),
+        status: accessStatus(authorizer, userOf(call, getSpec(object)), getSpec(object)),
       }),
       (call, object, def) => {
         const errors = new FieldErrors();
-        checkSpec(specOf(object), errors);
+        checkSpec(getSpec(object), errors);
         checkMetadata(object, def.namespaced, errors);
-        if (def.namespaced) checkLocal(specOf(object), call.info.namespace, errors);
+        if (def.namespaced) checkLocal(getSpec(object), call.info.namespace, errors);
         if (!errors.empty) throw invalidError(AUTHORIZATION, "", "", errors);
       },
     );
@@ -104,7 +104,7 @@ export function reviews(
 const emptyReview = ({ apiVersion, kind }: KubeObject): KubeObject =>
   ({ apiVersion, kind, metadata: {} }) as KubeObject;
 
-const specOf = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
+const getSpec = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
 
 /** Throws an ApiError if a review is invalid. */
 type Check = (call: Call, object: KubeObject, def: ResourceDefinition) => void;
@@ -152,7 +152,7 @@ function review(
  * Returns the field selector as a request would contain it (KEP-4601). Requirements that aren't
  * equalities are ignored. That is safe, since they would only restrict the request further.
  */
-function selectorOf(
+function formatFieldSelector(
   selector: NonNullable<AccessSpec["resourceAttributes"]>["fieldSelector"],
 ): string | undefined {
   if (selector?.rawSelector) return selector.rawSelector;
@@ -181,7 +181,7 @@ function accessStatus(authorizer: Authorizer, user: User, spec: AccessSpec): obj
     name: resource?.name ?? "",
     path: path?.path ?? "",
     isResource: resource !== undefined,
-    fieldSelector: selectorOf(resource?.fieldSelector),
+    fieldSelector: formatFieldSelector(resource?.fieldSelector),
   };
   const decision = authorizer.authorize(attributes);
   const evaluationError = selectorProblems(spec);

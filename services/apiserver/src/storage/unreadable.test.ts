@@ -21,9 +21,9 @@ const rules = (...fills: number[]) => {
   };
   return parseEncryptionConfig(JSON.stringify(config), seededRandom(1));
 };
-const groupResourceOf = (resource: string) => ({ group: "", resource });
-const lost = new Transformer(rules(2), groupResourceOf);
-const known = new Transformer(rules(1), groupResourceOf);
+const toGroupResource = (resource: string) => ({ group: "", resource });
+const lost = new Transformer(rules(2), toGroupResource);
+const known = new Transformer(rules(1), toGroupResource);
 
 /** Returns a Secret as etcd stores it. */
 function value(name: string, revision: number, sealedBy = known): KeyValue {
@@ -41,7 +41,7 @@ function value(name: string, revision: number, sealedBy = known): KeyValue {
 
 /** Starts a store that has key 1 on an etcd with these values at revision 10, and watches Secrets. */
 async function startWith(t: TestContext, values: KeyValue[]) {
-  const transformer = new Transformer(rules(1), groupResourceOf);
+  const transformer = new Transformer(rules(1), toGroupResource);
   const { store, put, compact } = await startStore(t, { revision: 10, values, transformer });
 
   const cache = store.cache("secrets");

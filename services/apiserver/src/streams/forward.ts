@@ -53,7 +53,7 @@ export async function forward(
   signal: AbortSignal,
 ): Promise<void> {
   const outgoing = open(request, destination, forwardedHeaders(request.headers), signal);
-  const responded = responseOf(outgoing);
+  const responded = waitForResponse(outgoing);
   request.pipe(outgoing);
   const backendResponse = await responded;
   const changes = request.method === "HEAD" ? [] : pageChanges(backendResponse, destination);
@@ -124,7 +124,7 @@ function open(
   return scheme === "https" ? httpsRequest({ ...options, ...tls }) : httpRequest(options);
 }
 
-function responseOf(outgoing: ClientRequest): Promise<IncomingMessage> {
+function waitForResponse(outgoing: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     outgoing.on("response", resolve);
     outgoing.on("error", (error) => reject(unreachable(error)));

@@ -69,14 +69,14 @@ export class KubeletClient {
     const found = this.addressTypes.flatMap((type) =>
       addresses.filter((address) => address.type === type),
     )[0];
-    if (found) return { host: found.address, port: portOf(node) };
+    if (found) return { host: found.address, port: getKubeletPort(node) };
     const known = addresses.map(({ address }) => address).join(", ");
     throw apiError("InternalError", `no preferred addresses found; known addresses: ${known}`);
   }
 
   /** Returns the port of a node's kubelet, or the default port if the node doesn't exist. */
   port(nodeName: string): number {
-    return portOf(this.findNode(nodeName));
+    return getKubeletPort(this.findNode(nodeName));
   }
 
   /**
@@ -195,7 +195,7 @@ export async function readText(backendResponse: IncomingMessage): Promise<string
   return text.slice(0, MAX_ERROR_BYTES).trim();
 }
 
-const portOf = (node: Node | undefined): number =>
+const getKubeletPort = (node: Node | undefined): number =>
   node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
 
 /**

@@ -22,7 +22,9 @@ export function logs(kubelets: KubeletClient): Operation {
       signal: call.signal,
       skipTlsVerify,
     });
-    if (backendResponse.statusCode !== 200) throw await errorOf(backendResponse, call.info.name);
+    if (backendResponse.statusCode !== 200) {
+      throw await readKubeletError(backendResponse, call.info.name);
+    }
     return { type: "stream", serve: (response) => streamLogs(backendResponse, response) };
   };
 }
@@ -93,7 +95,7 @@ export function toKubeletLogOptions({
 }
 
 /** Converts a kubelet's error response to an ApiError. */
-async function errorOf(backendResponse: IncomingMessage, pod: string): Promise<Error> {
+async function readKubeletError(backendResponse: IncomingMessage, pod: string): Promise<Error> {
   const text = await readText(backendResponse);
   if (backendResponse.statusCode === 400) return apiError("BadRequest", text);
   // It is the API server's own certificate that the kubelet has rejected.

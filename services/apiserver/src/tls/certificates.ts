@@ -37,7 +37,7 @@ export class Certificates {
     this.current = texts;
     this.reload = new FileReload(clock, inOrder(files), inOrder(texts), {
       use: (changed) => {
-        this.renew(textsOf(changed));
+        this.renew(toCertificateTexts(changed));
         log.info("serving a renewed certificate");
       },
       onError: (error) => log.warn("a changed certificate cannot be used yet", { error }),
@@ -49,7 +49,9 @@ export class Certificates {
    * @throws Error that names a file if it can't be read, or its flag if it is empty
    */
   static async read(files: CertificateFiles): Promise<CertificateTexts> {
-    return textsOf(await Promise.all(inOrder(files).map((path) => readFile(path, "utf8"))));
+    return toCertificateTexts(
+      await Promise.all(inOrder(files).map((path) => readFile(path, "utf8"))),
+    );
   }
 
   onRenewed(listener: (texts: CertificateTexts) => void): void {
@@ -90,7 +92,7 @@ const inOrder = ({
  * @throws Error if the certificate or key is empty. Node.js would accept that, and then fail every
  *   handshake.
  */
-function textsOf([cert = "", key = "", ca]: readonly string[]): CertificateTexts {
+function toCertificateTexts([cert = "", key = "", ca]: readonly string[]): CertificateTexts {
   if (cert === "" || key === "") {
     throw new Error(
       `the file of ${cert === "" ? "--tls-cert-file" : "--tls-private-key-file"} is empty`,

@@ -47,7 +47,7 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
   ];
 }
 
-const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition =>
+const getCoreDefinition = (ctx: ServerContext, resource: string): ResourceDefinition =>
   ctx.definitions.get("", "v1", resource);
 
 /**
@@ -58,19 +58,19 @@ function hollowNodeNames(ctx: ServerContext): Set<string | undefined> {
   const nodes = objects(
     ctx,
     "nodes",
-    createFilter(coreOf(ctx, "nodes"), "", "", new URLSearchParams()),
+    createFilter(getCoreDefinition(ctx, "nodes"), "", "", new URLSearchParams()),
   );
   return new Set(nodes.filter(isHollow).map(({ metadata }) => metadata.name));
 }
 
 function objects(ctx: ServerContext, resource: string, filter: Filter): KubeObject[] {
-  const found = getCache(ctx, coreOf(ctx, resource)).scan(filter.prefix);
+  const found = getCache(ctx, getCoreDefinition(ctx, resource)).scan(filter.prefix);
   return [...found].filter((entry) => filter.matches(entry)).map(({ object }) => object);
 }
 
 /** Selectors apply to the labels and fields of the node or pod itself. */
 const filterOfCore = (ctx: ServerContext, call: Call, resource: string): Filter =>
-  createFilter(coreOf(ctx, resource), call.info.namespace, call.info.name, call.query);
+  createFilter(getCoreDefinition(ctx, resource), call.info.namespace, call.info.name, call.query);
 
 function list(measure: Measure, resource: string): Operation {
   return async (ctx, call, definition) => {

@@ -10,14 +10,14 @@ import {
 import { alwaysAllow } from "../authz/authorizer.ts";
 import { withDeviceChecks } from "./device-checks.ts";
 
-const namespaceOf = (name: string): Namespace => ({
+const createNamespace = (name: string): Namespace => ({
   metadata: {
     name,
     labels: name === "admins" ? { "resource.kubernetes.io/admin-access": "true" } : {},
   },
 });
 const definition = builtinDefinitions((each) =>
-  withDeviceChecks(each, { namespaceOf, authorize: alwaysAllow.authorize }),
+  withDeviceChecks(each, { namespaceOf: createNamespace, authorize: alwaysAllow.authorize }),
 ).find("resource.k8s.io", "v1", "resourceclaims")!;
 
 function rejection(where: string, exactly: object, requests = 1): string {

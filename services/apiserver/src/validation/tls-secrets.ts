@@ -18,7 +18,7 @@ export function withKeyPairWarning(
   const { strategy } = definition;
   const warnings = (secret: Secret, old?: Secret) => {
     const problem =
-      secret.type === "kubernetes.io/tls" ? problemOf(secret, cryptography) : undefined;
+      secret.type === "kubernetes.io/tls" ? findKeyPairProblem(secret, cryptography) : undefined;
     return [
       ...(strategy.warnings?.(secret, old) ?? []),
       ...(problem === undefined ? [] : [problem]),
@@ -29,9 +29,9 @@ export function withKeyPairWarning(
 
 const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
 const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
-const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
+const decodeDer = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
 
-function problemOf(
+function findKeyPairProblem(
   { data = {} }: Secret,
   cryptography: Cryptography | undefined,
 ): string | undefined {
@@ -41,7 +41,7 @@ function problemOf(
   const keys = parsePemBlocks(data["tls.key"] ?? "");
   const key = keys.find(isKey);
   if (!key) return missingKey(keys);
-  return cryptography?.keyPairProblem(derOf(certificate), derOf(key));
+  return cryptography?.keyPairProblem(decodeDer(certificate), decodeDer(key));
 }
 
 function missingCertificate(blocks: readonly Block[]): string {

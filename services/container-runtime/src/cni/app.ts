@@ -45,7 +45,7 @@ export async function createReply(
       binDirs: conf.binDirs,
       builtin: builtinPlugins,
     });
-    const attachment = attachmentOf(env, conf.runtimeConfig ?? {});
+    const attachment = parseAttachment(env, conf.runtimeConfig ?? {});
 
     switch (env["CNI_COMMAND"]) {
       case "ADD":
@@ -61,7 +61,7 @@ export async function createReply(
   }
 }
 
-function attachmentOf(
+function parseAttachment(
   env: Readonly<Record<string, string | undefined>>,
   capabilityArgs: Record<string, unknown>,
 ): Attachment {

@@ -57,7 +57,7 @@ export function containerRequest(
         : {}),
     Env: config.envs.map(({ key, value }) => `${key}=${value}`),
     WorkingDir: config.workingDir || undefined,
-    User: userOf(security),
+    User: formatUser(security),
     OpenStdin: config.stdin,
     StdinOnce: config.stdinOnce,
     Tty: config.tty,
@@ -74,13 +74,13 @@ export function containerRequest(
         CgroupPermissions: d.permissions || "rwm",
       })),
       ...toDockerResources(config.linux?.resources),
-      ...securityOf(security),
+      ...toSecurityConfig(security),
       LogConfig: { Type: "json-file", Config: { "max-size": "20m", "max-file": "3" } },
     },
   };
 }
 
-function userOf(security: LinuxContainerSecurityContext | undefined): string | undefined {
+function formatUser(security: LinuxContainerSecurityContext | undefined): string | undefined {
   const user = security?.runAsUser
     ? String(security.runAsUser.value)
     : security?.runAsUsername || undefined;
@@ -131,7 +131,7 @@ export function toDockerResources(r: LinuxContainerResources | undefined): HostC
   };
 }
 
-function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
+function toSecurityConfig(s: LinuxContainerSecurityContext | undefined): HostConfig {
   if (!s) return {};
   if (s.supplementalGroupsPolicy === SupplementalGroupsPolicy.Strict) {
     throw criErrors.unsupported(

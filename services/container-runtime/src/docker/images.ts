@@ -62,7 +62,7 @@ export function createImages(context: DockerContext) {
         // them.
         const credentials = auth ?? (await dockerCredentials(context.pulls.dockerConfigFile, name));
         const output = await docker.pull(reference, {
-          authconfig: authOf(credentials),
+          authconfig: toDockerAuth(credentials),
           abortSignal: signal,
         }); // the daemon stops without a client
         await followProgress(docker, output);
@@ -112,7 +112,7 @@ export function createImages(context: DockerContext) {
 
 export type Images = ReturnType<typeof createImages>;
 
-function authOf(auth: AuthConfig | Credentials | undefined) {
+function toDockerAuth(auth: AuthConfig | Credentials | undefined) {
   if (!auth) return undefined;
   if (!("auth" in auth)) {
     const { username, password, identityToken: identitytoken, registryToken: registrytoken } = auth;

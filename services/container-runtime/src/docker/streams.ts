@@ -194,7 +194,7 @@ async function collect(source: PassThrough | undefined): Promise<Buffer> {
  * set. Otherwise Docker closes the whole session, so the EOF is delayed to give the container time
  * to respond.
  */
-function inputOf({ clock }: DockerContext, source: Duplex, stdinOnce: boolean): Writable {
+function createStdin({ clock }: DockerContext, source: Duplex, stdinOnce: boolean): Writable {
   if (stdinOnce) return source;
   const input = new Writable({
     write: (chunk, _encoding, done) => void source.write(chunk, () => done()),
@@ -230,7 +230,7 @@ export async function attachSession(
 
   return {
     ...outputs(source, options),
-    stdin: options.stdin ? inputOf(context, source, options.stdinOnce) : undefined,
+    stdin: options.stdin ? createStdin(context, source, options.stdinOnce) : undefined,
     // This fails if the container has just exited, and only affects the layout.
     resize: (columns, rows) => void container.resize({ w: columns, h: rows }).catch(() => {}),
     done: ended(source).then(() => 0),

@@ -29,7 +29,7 @@ before(async () => {
 after(async () => runtime?.stop());
 
 const host = () => runPod(runtime, podConfig(runtime, {}, true));
-const logOf = (pod: { config: { logDirectory: string } }, name = "c1") =>
+const readLog = (pod: { config: { logDirectory: string } }, name = "c1") =>
   readFileSync(join(pod.config.logDirectory, name, "0.log"), "utf8");
 const contents = (log: string, stream: string) =>
   log
@@ -55,8 +55,8 @@ test("a host-network container runs on the node's file system, and its exit code
     BigInt(status.finishedAt) >= BigInt(status.startedAt) &&
       BigInt(status.startedAt) >= BigInt(status.createdAt),
   );
-  assert.deepEqual(contents(logOf(pod), "stdout"), ["out it's"]);
-  assert.deepEqual(contents(logOf(pod), "stderr"), ["err"]);
+  assert.deepEqual(contents(readLog(pod), "stdout"), ["out it's"]);
+  assert.deepEqual(contents(readLog(pod), "stderr"), ["err"]);
 });
 
 test("a missing executable is rejected before anything runs, with the usual message", {
@@ -102,7 +102,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
   await eventually(
     "the trap is set",
     async () =>
-      existsSync(join(pod.config.logDirectory, "c1/0.log")) && logOf(pod).includes("ready"),
+      existsSync(join(pod.config.logDirectory, "c1/0.log")) && readLog(pod).includes("ready"),
   );
   await runtime.call("stopContainer", { containerId: handlesSigterm, timeout: 10 });
   assert.equal((await getContainerStatus(runtime, handlesSigterm)).exitCode, 3);
@@ -144,11 +144,14 @@ test("containers keep running across a runtime restart, and no log line is lost 
     (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info,
     before,
   );
-  await eventually("the container keeps logging", () => contents(logOf(pod), "stdout").length > 10);
+  await eventually(
+    "the container keeps logging",
+    () => contents(readLog(pod), "stdout").length > 10,
+  );
   writeFileSync(stop, "");
   const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 5);
-  const lines = contents(logOf(pod), "stdout");
+  const lines = contents(readLog(pod), "stdout");
   const count = Number(lines.pop());
   assert.ok(count > 10);
   assert.deepEqual(
@@ -166,7 +169,7 @@ test("the exit code of a container that exited while the runtime was down is rep
   await new Promise((resolve) => setTimeout(resolve, 400));
   const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 9);
-  assert.deepEqual(contents(logOf(pod), "stdout"), ["last"]);
+  assert.deepEqual(contents(readLog(pod), "stdout"), ["last"]);
 });
 
 test("a container whose process is killed by SIGKILL has the exit code 137", { skip }, async () => {
@@ -293,7 +296,7 @@ test("a container can have its own terminal", { skip }, async () => {
     tty: true,
   });
   assert.equal((await waitForExit(runtime, id)).exitCode, 2);
-  const [name, error] = contents(logOf(pod), "stdout");
+  const [name, error] = contents(readLog(pod), "stdout");
   assert.match(name!, /^\/dev\/pts\/\d+/);
   assert.match(error!, /^an error/, "stderr is the terminal, too");
 });
@@ -420,7 +423,7 @@ test("volumes mounted over the node's file system are only visible to the contai
     mounts: [{ containerPath: target, hostPath: volume, readonly: true }],
   });
   await waitForExit(runtime, id);
-  assert.deepEqual(contents(logOf(pod), "stdout"), ["secret/flotilla-test-mark"]);
-  assert.match(contents(logOf(pod), "stderr").join(), /Read-only file system/);
+  assert.deepEqual(contents(readLog(pod), "stdout"), ["secret/flotilla-test-mark"]);
+  assert.match(contents(readLog(pod), "stderr").join(), /Read-only file system/);
   assert.ok(!existsSync("/flotilla-test-mark") && !existsSync(target));
 });

@@ -163,7 +163,7 @@ async function byCrun(
     });
     closeSync(nullDevice);
 
-    const exited = exitOf(child);
+    const exited = waitForExit(child);
     exited.catch(() => {}); // `done` reports it
 
     const master = consoleSocket
@@ -234,7 +234,7 @@ function byNsenter(
 
   return {
     streams,
-    done: Promise.all([exitOf(child), streams.ended]).then(([code]) => code),
+    done: Promise.all([waitForExit(child), streams.ended]).then(([code]) => code),
     resize: (columns, rows) => {
       if (child.pid) void resizeTerminal(clock, child.pid, columns, rows);
     },
@@ -292,7 +292,7 @@ function bounded(stream: NodeJS.ReadableStream | undefined): Buffer[] {
   return chunks;
 }
 
-function exitOf(child: ChildProcess): Promise<number> {
+function waitForExit(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     child.on("error", (error) => reject(criErrors.failed("exec failed", error.message)));
     child.on("exit", (code, signal) => resolve(exitCode(code, signal)));

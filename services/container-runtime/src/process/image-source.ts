@@ -100,7 +100,7 @@ export class ProcessImages {
     if (registered) return registered;
 
     try {
-      const pulled = await this.writer.pull(image, credentialsOf(auth), signal);
+      const pulled = await this.writer.pull(image, toCredentials(auth), signal);
       this.deps.log.info("pulled image", {
         image: pulled.name,
         digest: pulled.repoDigest,
@@ -181,7 +181,7 @@ export class ProcessImages {
   }
 }
 
-function credentialsOf(auth: AuthConfig | undefined): Credentials | undefined {
+function toCredentials(auth: AuthConfig | undefined): Credentials | undefined {
   if (!auth) return undefined;
   const [user = "", ...password] = auth.auth
     ? Buffer.from(auth.auth, "base64").toString("utf8").split(":")

@@ -26,7 +26,7 @@ after(async () => runtime?.stop());
 
 const pod = () => runPod(runtime, podConfig(runtime, {}, true));
 const sh = (script: string) => ({ image: { image: "busybox" }, command: ["sh", "-c", script] });
-const linesOf = ({ config }: { config: { logDirectory: string } }, stream: string) =>
+const readLogLines = ({ config }: { config: { logDirectory: string } }, stream: string) =>
   readFileSync(join(config.logDirectory, "c1/0.log"), "utf8")
     .split("\n")
     .map(parseCriLine)
@@ -44,8 +44,8 @@ test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatev
       linux: { securityContext: { runAsUser: { value: uid } } },
     });
     assert.equal((await waitForExit(runtime, id)).exitCode, 0);
-    assert.deepEqual(linesOf(own, "stdout"), ["a", "b", "c"]);
-    assert.deepEqual(linesOf(own, "stderr"), ["1", "2", "3"]);
+    assert.deepEqual(readLogLines(own, "stdout"), ["a", "b", "c"]);
+    assert.deepEqual(readLogLines(own, "stderr"), ["1", "2", "3"]);
   }
 });
 
@@ -57,7 +57,7 @@ test("an unprivileged user can reopen its container's terminal", { skip }, async
     linux: { securityContext: { runAsUser: { value: 1000 } } },
   });
   assert.equal((await waitForExit(runtime, id)).exitCode, 0);
-  assert.deepEqual(linesOf(own, "stdout"), ["seen\r"]);
+  assert.deepEqual(readLogLines(own, "stdout"), ["seen\r"]);
 });
 
 test("the last output of a container that exits while the runtime is down is in its log", {
@@ -67,7 +67,7 @@ test("the last output of a container that exits while the runtime is down is in 
   const id = await own.run(sh("echo first; sleep 0.5; echo last; exit 4"));
   await runtime.restart();
   assert.equal((await waitForExit(runtime, id)).exitCode, 4);
-  assert.deepEqual(linesOf(own, "stdout"), ["first", "last"]);
+  assert.deepEqual(readLogLines(own, "stdout"), ["first", "last"]);
 });
 
 test("an exec'd command can reopen its stdin and stdout", { skip }, async () => {

@@ -91,7 +91,7 @@ export function planContainer(
   const tree = getRootfsLayers(image);
   const { mounts, overlays } = planImageVolumes(
     dir,
-    mountsOf(context, config, sandbox),
+    planMounts(context, config, sandbox),
     record.volumeImages,
   );
   const imageVolumes = declaredVolumes(record);
@@ -162,7 +162,7 @@ export function planProcess(
 /**
  * Returns the container's volumes, its devices, and the files that all containers of the pod share.
  */
-function mountsOf(
+function planMounts(
   context: ProcessContext,
   config: ContainerConfig,
   sandbox: SandboxState,
@@ -179,7 +179,7 @@ function mountsOf(
   const readonly = config.linux?.securityContext?.readonlyRootfs ?? false;
 
   const defaults = [
-    ...devicesOf(config),
+    ...listDevices(config),
     ...["resolv.conf", "hostname"]
       .map((file) => ({
         containerPath: `/etc/${file}`,
@@ -258,7 +258,7 @@ function readSeccompFile(security: LinuxContainerSecurityContext | undefined): s
 }
 
 /** Returns the container's devices. A privileged container gets all of the node's. */
-function devicesOf({
+function listDevices({
   devices,
   linux,
 }: ContainerConfig): Pick<Device, "containerPath" | "hostPath">[] {

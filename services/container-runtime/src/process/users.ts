@@ -25,18 +25,18 @@ export function resolveUser(
     : context?.runAsUsername || imageUser || "0";
   const [name = "0", group] = chosen.split(":");
 
-  const entry = find(linesOf(layers, "/etc/passwd"), name);
-  const uid = idOf(/^\d+$/.test(name) ? name : entry?.[2]);
+  const entry = find(readRecords(layers, "/etc/passwd"), name);
+  const uid = parseId(/^\d+$/.test(name) ? name : entry?.[2]);
   if (uid === undefined) {
     throw criErrors.invalid(`unable to find user ${name}: no matching entries in passwd file`);
   }
 
-  const groups = linesOf(layers, "/etc/group");
+  const groups = readRecords(layers, "/etc/group");
   const gid = context?.runAsGroup
     ? context.runAsGroup.value
     : group === undefined
-      ? idOf(entry?.[3] ?? "0")
-      : idOf(/^\d+$/.test(group) ? group : find(groups, group)?.[2]);
+      ? parseId(entry?.[3] ?? "0")
+      : parseId(/^\d+$/.test(group) ? group : find(groups, group)?.[2]);
   if (gid === undefined) {
     throw criErrors.invalid(`unable to find group ${group}: no matching entries in group file`);
   }
@@ -48,7 +48,7 @@ export function resolveUser(
       ? groups.filter((fields) => fields[3]?.split(",").some((member) => member === entry[0]))
       : [];
   const more = member
-    .map((fields) => idOf(fields[2]))
+    .map((fields) => parseId(fields[2]))
     .filter((id) => id !== undefined && id !== gid) as number[];
 
   return {
@@ -82,7 +82,7 @@ export function containerUser(
  * @throws CriError if it is too large: the kernel truncates it to 32 bits, so 4294967296 would be
  *   root (CVE-2024-40635)
  */
-function idOf(text: string | undefined): number | undefined {
+function parseId(text: string | undefined): number | undefined {
   if (!text || !/^\d+$/.test(text)) return undefined;
   if (Number(text) > MAX_ID) {
     throw criErrors.invalid(`uids and gids must be in range 0-${MAX_ID}, not ${text}`);
@@ -99,7 +99,7 @@ function find(lines: string[][], key: string): string[] | undefined {
  * Reads an image's file such as /etc/passwd, and splits each line into fields.
  * @throws CriError if the file is so large that the runtime could run out of memory
  */
-function linesOf(layers: readonly string[], path: string): string[][] {
+function readRecords(layers: readonly string[], path: string): string[][] {
   let text: string | undefined;
   try {
     text = readTextIn(layers, path, MAX_FILE_BYTES);

@@ -110,7 +110,7 @@ export function startAttachDetachController(
   for (const source of sources.informers) controller.watch(source, () => ALL);
   sources.attachments.subscribe({
     update(attachment, old) {
-      const event = changeOf(attachment, old);
+      const event = describeChange(attachment, old);
       const desired = event && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
       if (desired) recordOnPods(desired, event(desired.volume));
     },
@@ -147,7 +147,7 @@ const failed = (volume: string, why: string): PendingEvent =>
  * If the attachment's status has changed, returns the event for the waiting pods as a function of
  * the volume's name.
  */
-function changeOf(
+function describeChange(
   { status }: VolumeAttachment,
   old: VolumeAttachment,
 ): ((volume: string) => PendingEvent) | undefined {

@@ -141,7 +141,7 @@ export function planAttachments(
       continue;
     }
 
-    const conflict = conflictOf(desired, [...existing.values()], view);
+    const conflict = findConflict(desired, [...existing.values()], view);
     if (conflict !== undefined) {
       actions.push({ kind: "multi-attach", desired, message: conflict });
       continue;
@@ -215,7 +215,7 @@ export function isMountedByNode(
  * Returns why other attachments keep a volume from being attached, if they do.
  * @param attachments those that exist, and those that are about to be created
  */
-function conflictOf(
+function findConflict(
   { volume, node, pods }: VolumeToAttach,
   attachments: VolumeAttachment[],
   view: ClusterView,

@@ -58,7 +58,7 @@ export function startCsrSigningController(
     const pem = signCsr(
       ca,
       requestPem(request),
-      { ...usagesOf(request), validityMs },
+      { ...parseUsages(request), validityMs },
       { nowMs: clock.now(), random },
     );
     return Buffer.from(pem).toString("base64");
@@ -76,7 +76,10 @@ const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
     ? `organization ${SYSTEM_MASTERS} is not permitted`
     : undefined;
 
-function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsages: KeyUsage[] } {
+function parseUsages(request: CertificateSigningRequest): {
+  usages: Usage[];
+  keyUsages: KeyUsage[];
+} {
   const requested = request.spec?.usages ?? [];
   return {
     usages: requested.map((name) => USAGE_NAMES[name]).filter((usage) => usage !== undefined),

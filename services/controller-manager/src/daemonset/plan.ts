@@ -99,7 +99,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   }
 
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
-  return { ...plan, status: statusOf(view, expected, misscheduled) };
+  return { ...plan, status: computeStatus(view, expected, misscheduled) };
 }
 
 function podsShouldBeOnNode(
@@ -238,7 +238,7 @@ function withoutReplacement(
 const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean =>
   getHashLabel(pod) === hash || alike.has(getHashLabel(pod) ?? "");
 
-function statusOf(
+function computeStatus(
   view: DaemonSetView,
   expected: { pods: Stored<Pod>[] }[],
   numberMisscheduled: number,

@@ -40,26 +40,26 @@ function set(
   } as ReplicaSet);
 }
 
-const eventsOf = (...sets: ReplicaSet[]) =>
+const planEvents = (...sets: ReplicaSet[]) =>
   planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap(
     (write) => describeWrite(write) ?? [],
   );
 
 test("a rollout waits while a scaled-down replica set still counts its surplus pods", () => {
-  assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
-  assert.deepEqual(eventsOf(set("old", 1, 5, 5), set("new", 2, 3, 0)), [
+  assert.deepEqual(planEvents(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
+  assert.deepEqual(planEvents(set("old", 1, 5, 5), set("new", 2, 3, 0)), [
     "Scaled down replica set old from 5 to 3",
   ]);
 });
 
-const planOf = (changed: object, ...sets: ReplicaSet[]) =>
+const planWithChanges = (changed: object, ...sets: ReplicaSet[]) =>
   planDeployment({
     deployment: { ...deployment, ...changed },
     sets,
     oldPodsRunning: () => false,
     nowMs: 0,
   });
-const progressOf = ({ status }: ReturnType<typeof planOf>) =>
+const findProgressingCondition = ({ status }: ReturnType<typeof planWithChanges>) =>
   status.conditions?.find(({ type }) => type === "Progressing");
 
 test("a template that has the label pod-template-hash itself finds its replica set", () => {
@@ -68,33 +68,36 @@ test("a template that has the label pod-template-hash itself finds its replica s
     metadata: { labels: { app: "web", "pod-template-hash": "copied" } },
   };
   const changed = { spec: { ...deployment.spec, template: copied } };
-  assert.deepEqual(planOf(changed, planOf(changed).writes[0]!.set).writes, []);
+  assert.deepEqual(planWithChanges(changed, planWithChanges(changed).writes[0]!.set).writes, []);
 });
 
 test("a long name is truncated so that the name of the replica set is valid", () => {
-  const { name } = planOf({ metadata: { name: "a".repeat(253) } }).writes[0]!.set.metadata;
+  const { name } = planWithChanges({ metadata: { name: "a".repeat(253) } }).writes[0]!.set.metadata;
   assert.equal(name!.length, 253);
   assert.match(name!, /^a+-\w+$/);
 });
 
 test("the Progressing condition reports a replica set that was found, and is removed with the deadline", () => {
-  const found = planOf(
+  const found = planWithChanges(
     { spec: { ...deployment.spec, progressDeadlineSeconds: 600 } },
     set("new", 1, 0, 0),
   );
-  assert.equal(progressOf(found)?.message, 'Found new replica set "new"');
+  assert.equal(findProgressingCondition(found)?.message, 'Found new replica set "new"');
   const noDeadline = {
     spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 },
     status: found.status,
   };
-  assert.equal(progressOf(planOf(noDeadline, set("new", 1, 5, 0))), undefined);
+  assert.equal(
+    findProgressingCondition(planWithChanges(noDeadline, set("new", 1, 5, 0))),
+    undefined,
+  );
 });
 
 test("Recreate waits until the old replica set counts no pods", () => {
   const recreate = { spec: { ...deployment.spec, strategy: { type: "Recreate" } } };
   const old = set("old", 1, 0, 0);
-  assert.deepEqual(planOf(recreate, { ...old, status: { replicas: 1 } }).writes, []);
-  assert.equal(planOf(recreate, old).writes[0]?.kind, "create");
+  assert.deepEqual(planWithChanges(recreate, { ...old, status: { replicas: 1 } }).writes, []);
+  assert.equal(planWithChanges(recreate, old).writes[0]?.kind, "create");
 });
 
 test("the history of a replica set's revisions loses its oldest ones beyond 2,000 characters", () => {
@@ -102,7 +105,9 @@ test("the history of a replica set's revisions loses its oldest ones beyond 2,00
   const after = (history: string) => {
     const again = set("new", 7, 0, 0);
     again.metadata.annotations![HISTORY] = history;
-    return planOf({}, again, set("old", 8, 5, 5)).writes[0]!.set.metadata.annotations![HISTORY];
+    return planWithChanges({}, again, set("old", 8, 5, 5)).writes[0]!.set.metadata.annotations![
+      HISTORY
+    ];
   };
   const fits = `10${",1".repeat(998)}`;
   assert.equal(after(fits), `${fits},7`);

@@ -43,7 +43,7 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
   const { deployment } = view;
   const rollout = new Rollout(deployment, view.sets, view.nowMs);
   if (deployment.metadata.deletionTimestamp !== undefined) {
-    return { writes: [], status: calculateStatus(rollout, conditionsOf(deployment)) };
+    return { writes: [], status: calculateStatus(rollout, getConditions(deployment)) };
   }
   const before = rollout.newSet;
   let conditions = pauseConditions(rollout);
@@ -92,7 +92,7 @@ export function describeWrite(write: Write): string | undefined {
   return `Scaled ${to > from ? "up" : "down"} replica set ${name} from ${from} to ${to}`;
 }
 
-const conditionsOf = (deployment: Deployment): StatusCondition[] =>
+const getConditions = (deployment: Deployment): StatusCondition[] =>
   (deployment.status?.conditions ?? []) as StatusCondition[];
 
 function progressing(
@@ -110,7 +110,7 @@ function progressing(
  */
 function pauseConditions(rollout: Rollout): StatusCondition[] {
   const { deployment, nowMs } = rollout;
-  const conditions = conditionsOf(deployment);
+  const conditions = getConditions(deployment);
   if (!hasDeadline(deployment)) return conditions;
   const current = findCondition(conditions, "Progressing");
   if (current?.reason === TIMED_OUT) return conditions;

@@ -21,10 +21,10 @@ export function startDeviceTaintEviction(
   const { clock, informers } = context;
   const pods = informers.informer(Pods);
   const claims = informers.informer(ResourceClaims, {
-    indexers: { user: usersOf, pool: getPools },
+    indexers: { user: listConsumerUids, pool: getPools },
   });
   const slices = informers.informer(ResourceSlices, {
-    indexers: { pool: (slice) => [poolOf(slice)] },
+    indexers: { pool: (slice) => [getSlicePoolKey(slice)] },
   });
   const slicesOf = (pool: string) => slices.lister.byIndex("pool", pool);
 
@@ -57,7 +57,7 @@ export function startDeviceTaintEviction(
   controller.watch(claims, podsOf, { on: ["add", "update"] });
   controller.watch(
     slices,
-    (slice) => claims.lister.byIndex("pool", poolOf(slice)).flatMap(podsOf),
+    (slice) => claims.lister.byIndex("pool", getSlicePoolKey(slice)).flatMap(podsOf),
     {
       changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec),
     },
@@ -74,6 +74,6 @@ export function startDeviceTaintEviction(
   );
 }
 
-const poolOf = ({ spec }: ResourceSlice): string => poolKey(spec.driver, spec.pool.name);
-const usersOf = ({ status }: ResourceClaim): string[] =>
+const getSlicePoolKey = ({ spec }: ResourceSlice): string => poolKey(spec.driver, spec.pool.name);
+const listConsumerUids = ({ status }: ResourceClaim): string[] =>
   (status?.reservedFor ?? []).map(({ uid }) => uid);

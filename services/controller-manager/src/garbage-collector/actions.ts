@@ -83,7 +83,7 @@ async function remove(
  * Returns the object's current state from the server, or undefined if it is gone or another object
  * has its name.
  */
-async function liveOf(
+async function fetchLiveObject(
   client: ApiClient,
   { type, name, namespace, uid }: Item,
 ): Promise<Stored | undefined> {
@@ -96,7 +96,7 @@ async function liveOf(
  * have changed, or its deletion has begun, a watch event will soon requeue it.
  */
 async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
-  const live = await liveOf(client, item);
+  const live = await fetchLiveObject(client, item);
   return live && semanticEqual(toGraphItem(item.type, live), item) ? live : undefined;
 }
 
@@ -123,7 +123,7 @@ async function writeOwners(
   item: Item,
   change: (ref: OwnerReference) => OwnerReference | undefined,
 ): Promise<void> {
-  const live = await liveOf(client, item);
+  const live = await fetchLiveObject(client, item);
   if (!live) return;
   const ownerReferences = (live.metadata.ownerReferences ?? [])
     .map((ref) => change(ref))
@@ -132,7 +132,7 @@ async function writeOwners(
 }
 
 async function removeFinalizer(client: ApiClient, item: Item, finalizer: string): Promise<void> {
-  const live = await liveOf(client, item);
+  const live = await fetchLiveObject(client, item);
   if (!live?.metadata.finalizers?.includes(finalizer)) return;
   await patch(client, item, live, {
     finalizers: live.metadata.finalizers.filter((f) => f !== finalizer),

@@ -13,7 +13,7 @@ export function affectedByChange(
   const owners = waitingOwners(graph, old);
   if (waitsForDependents(item) && !waitsForOrphaning(item)) {
     const begins = !old || !waitsForDependents(old);
-    return [item.uid, ...(begins ? dependentsOf(graph, item.uid) : []), ...owners];
+    return [item.uid, ...(begins ? listDependentUids(graph, item.uid) : []), ...owners];
   }
   return waitsForOrphaning(item) || mayBeGarbage(graph, item) ? [item.uid, ...owners] : owners;
 }
@@ -26,9 +26,9 @@ export const affectedByRemoval = (
   graph: DependencyGraph,
   uid: string,
   old: Item | undefined,
-): string[] => [...dependentsOf(graph, uid), ...waitingOwners(graph, old)];
+): string[] => [...listDependentUids(graph, uid), ...waitingOwners(graph, old)];
 
-const dependentsOf = (graph: DependencyGraph, uid: string): string[] =>
+const listDependentUids = (graph: DependencyGraph, uid: string): string[] =>
   graph.dependents(uid).map((dependent) => dependent.uid);
 
 /** Returns the owners that can't be deleted yet, because they wait for their dependents. */

@@ -79,7 +79,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     const message = `the HPA controller was unable to get the target's current scale: ${target.failure}`;
     draft.warn("FailedGetScale", target.failure);
     draft.setCondition("AbleToScale", false, { reason: "FailedGetScale", message });
-    return planOf(draft, view.history);
+    return buildPlan(draft, view.history);
   }
 
   const message = "the HPA controller was able to get the target's current scale";
@@ -97,10 +97,10 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     const why = "scaling is disabled since the replica count of the target is zero";
     draft.setCondition("ScalingActive", false, { reason: "ScalingDisabled", message: why });
     draft.setReplicas(current, 0, []);
-    return planOf(draft, history);
+    return buildPlan(draft, history);
   }
   if (bySize) {
-    return planOf(draft, history, {
+    return buildPlan(draft, history, {
       target,
       replicas: bySize.replicas,
       reason: bySize.reason,
@@ -110,7 +110,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
 
   assert(readings, "metrics are read unless the replica count alone decides");
   const recommendation = computeReplicasForMetrics(draft, readings, current);
-  if (!recommendation) return planOf(draft, history);
+  if (!recommendation) return buildPlan(draft, history);
 
   const { downWindowMs } = view;
   const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
@@ -126,13 +126,13 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
 
   if (replicas !== current) {
     const reason = proposed > current ? `${name} above target` : "All metrics below target";
-    return planOf(draft, next, { target, replicas, reason, statuses });
+    return buildPlan(draft, next, { target, replicas, reason, statuses });
   }
   draft.setReplicas(current, current, statuses);
-  return planOf(draft, next);
+  return buildPlan(draft, next);
 }
 
-const planOf = (
+const buildPlan = (
   { status, events }: StatusBuilder,
   history: History | undefined,
   resize?: Resize,

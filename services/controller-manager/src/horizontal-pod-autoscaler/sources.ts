@@ -78,7 +78,7 @@ export class AutoscalerSources {
     const { namespace } = autoscaler.metadata;
     const selector = scale.status.selector ?? "";
     if (selector === "") return { kind: "no-selector" };
-    const problem = problemOf(selector);
+    const problem = findSelectorProblem(selector);
     if (problem !== undefined) return { kind: "invalid-selector", problem };
 
     const matcher = parseLabelSelector(selector);
@@ -104,7 +104,7 @@ export class AutoscalerSources {
       pods,
       specReplicas: scale.spec.replicas ?? 0,
       statusReplicas: scale.status.replicas,
-      tolerance: toleranceOf(autoscaler, this.settings.tolerance),
+      tolerance: resolveTolerance(autoscaler, this.settings.tolerance),
       readiness: {
         cpuInitializationMs: this.settings.cpuInitializationPeriodMs,
         initialDelayMs: this.settings.initialReadinessDelayMs,
@@ -130,7 +130,7 @@ export class AutoscalerSources {
  * Returns why a selector can't be parsed. The operator of a custom resource may have written any
  * text into its status.
  */
-function problemOf(selector: string): string | undefined {
+function findSelectorProblem(selector: string): string | undefined {
   try {
     parseLabelSelector(selector);
     return undefined;
@@ -145,7 +145,7 @@ function asReading(error: unknown): MetricResult | MetricError {
 }
 
 /** Returns the tolerance for each direction. The behavior can set its own (KEP-4951). */
-function toleranceOf({ spec }: HorizontalPodAutoscaler, fallback: number): Tolerance {
+function resolveTolerance({ spec }: HorizontalPodAutoscaler, fallback: number): Tolerance {
   const of = (text: unknown) =>
     text === undefined ? fallback : quantityMilliValue(String(text)) / 1000;
   return {

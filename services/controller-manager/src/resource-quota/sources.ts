@@ -49,7 +49,7 @@ export class QuotaSources {
   constructor(context: Needs<"client" | "informers" | "readPath">) {
     this.context = context;
     this.builtIn = ALL_TYPES.filter((type) => type.namespaced && type !== Events).map((type) => ({
-      target: targetOf(type),
+      target: toQuotaTarget(type),
       informer: context.informers.informer(type),
     }));
     this.classes = context.informers.informer(DeviceClasses);
@@ -65,11 +65,11 @@ export class QuotaSources {
     this.handler = handler;
     for (const source of this.builtIn) handler.opened(source);
     const types = {
-      added: (type: ResourceType<KubeObject>) => handler.changed(targetOf(type)),
+      added: (type: ResourceType<KubeObject>) => handler.changed(toQuotaTarget(type)),
       removed: (type: ResourceType<KubeObject>) => {
         this.dynamic.get(type)?.stop();
         this.dynamic.delete(type);
-        handler.changed(targetOf(type));
+        handler.changed(toQuotaTarget(type));
       },
     };
     this.custom.subscribe(types);
@@ -106,12 +106,12 @@ export class QuotaSources {
 
   private dynamicFor(names: readonly string[]): Source[] {
     const types = [...this.custom.all(), ...this.extensions.all()];
-    const named = types.filter((type) => type.namespaced && concerns(names, targetOf(type)));
+    const named = types.filter((type) => type.namespaced && concerns(names, toQuotaTarget(type)));
     return named.map((type) => this.dynamic.get(type) ?? this.open(type));
   }
 
   private open(type: ResourceType<KubeObject>): Source {
-    const source = { target: targetOf(type), ...startDynamicInformer(this.context, type) };
+    const source = { target: toQuotaTarget(type), ...startDynamicInformer(this.context, type) };
     this.dynamic.set(type, source);
     this.handler?.opened(source);
     void source.informer.synced().then(() => this.handler?.changed(source.target));
@@ -119,4 +119,7 @@ export class QuotaSources {
   }
 }
 
-const targetOf = ({ group, resource }: ResourceType<unknown>): QuotaTarget => ({ group, resource });
+const toQuotaTarget = ({ group, resource }: ResourceType<unknown>): QuotaTarget => ({
+  group,
+  resource,
+});

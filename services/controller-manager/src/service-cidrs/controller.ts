@@ -96,8 +96,8 @@ function isNeeded(
   all: readonly ServiceCIDR[],
   addresses: readonly Stored<IPAddress>[],
 ): boolean {
-  const cidrRanges = rangesOf([range]);
-  const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
+  const cidrRanges = parseRanges([range]);
+  const others = parseRanges(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
     if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") {
       return false;
@@ -111,7 +111,7 @@ function isNeeded(
   });
 }
 
-const rangesOf = (ranges: readonly ServiceCIDR[]) =>
+const parseRanges = (ranges: readonly ServiceCIDR[]) =>
   ranges
     .flatMap(({ spec }) => spec?.cidrs ?? [])
     .map((cidr) => parseCidr(cidr))

@@ -45,7 +45,7 @@ export function planLoadBalancer(
     !hasOtherProvider;
   if (!desired) return finalized ? { kind: "release" } : { kind: "nothing" };
 
-  const why = problemOf(spec);
+  const why = findUnsupportedFeature(spec);
   if (why) return { kind: "refuse", why };
 
   const families = spec.ipFamilies ?? ["IPv4"];
@@ -99,7 +99,7 @@ export const getIngressAddresses = ({ status }: Service): string[] =>
     .filter((ip) => ip !== undefined && ip !== null);
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
-function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {
+function findUnsupportedFeature({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {
   if (ports.some(({ protocol }) => protocol === "SCTP")) {
     return "the load balancer forwards TCP and UDP, but not SCTP";
   }

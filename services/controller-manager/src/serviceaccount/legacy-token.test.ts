@@ -24,7 +24,7 @@ const CREATED = "2020-01-01T00:00:00Z";
  * Runs the controller on one token, which was generated long ago for the account `bot`. Uses have
  * been recorded for 11 days, and the period is 10 days. Returns "kept", "invalid" or "deleted".
  */
-async function outcomeOf(
+async function runController(
   labels: (day: (ago: number) => string) => Record<string, string>,
   change: Partial<Setup> = {},
 ): Promise<string> {
@@ -85,25 +85,25 @@ interface Setup {
 const none = () => ({});
 
 test("an unused auto-generated token is invalidated, and deleted after another period", async () => {
-  assert.equal(await outcomeOf(none), "invalid");
-  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(11) })), "invalid");
-  assert.equal(await outcomeOf((day) => ({ [INVALID_SINCE]: day(10) })), "kept");
-  assert.equal(await outcomeOf((day) => ({ [INVALID_SINCE]: day(11) })), "deleted");
-  assert.equal(await outcomeOf(() => ({ [INVALID_SINCE]: "soon" })), "invalid");
+  assert.equal(await runController(none), "invalid");
+  assert.equal(await runController((day) => ({ [LAST_USED]: day(11) })), "invalid");
+  assert.equal(await runController((day) => ({ [INVALID_SINCE]: day(10) })), "kept");
+  assert.equal(await runController((day) => ({ [INVALID_SINCE]: day(11) })), "deleted");
+  assert.equal(await runController(() => ({ [INVALID_SINCE]: "soon" })), "invalid");
 });
 
 test("a token stays if it may still be needed", async () => {
-  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(10) })), "kept");
+  assert.equal(await runController((day) => ({ [LAST_USED]: day(10) })), "kept");
   assert.equal(
-    await outcomeOf((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })),
+    await runController((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })),
     "kept",
   );
-  assert.equal(await outcomeOf(() => ({ [LAST_USED]: "2020-02-31" })), "kept");
-  assert.equal(await outcomeOf(none, { trackedDays: 10 }), "kept");
-  assert.equal(await outcomeOf(none, { generated: false }), "kept");
-  assert.equal(await outcomeOf(none, { created: "now" }), "kept");
+  assert.equal(await runController(() => ({ [LAST_USED]: "2020-02-31" })), "kept");
+  assert.equal(await runController(none, { trackedDays: 10 }), "kept");
+  assert.equal(await runController(none, { generated: false }), "kept");
+  assert.equal(await runController(none, { created: "now" }), "kept");
   assert.equal(
-    await outcomeOf(none, {
+    await runController(none, {
       pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] },
     }),
     "kept",

@@ -33,7 +33,7 @@ export function planEndpoints(
   existing: Endpoints | undefined,
 ): Endpoints | undefined {
   const { name, namespace } = service.metadata;
-  const all = subsetsOf(service, pods);
+  const all = buildSubsets(service, pods);
   const count = all.reduce(
     (n, s) => n + (s.addresses?.length ?? 0) + (s.notReadyAddresses?.length ?? 0),
     0,
@@ -60,7 +60,7 @@ export function planEndpoints(
 }
 
 /** Returns one subset for each combination of ports that pods have in common. */
-function subsetsOf(service: Service, pods: Pod[]): Subset[] {
+function buildSubsets(service: Service, pods: Pod[]): Subset[] {
   const publishAll = service.spec?.publishNotReadyAddresses === true;
   const [family] = getFamilies(service);
   const groups = new Map<string, Required<Subset>>();
@@ -78,7 +78,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
     const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports };
     groups.set(key, group);
     (publishAll || isPodReady(pod) ? group.addresses : group.notReadyAddresses).push(
-      endpointOf(service, pod, ip),
+      buildEndpoint(service, pod, ip),
     );
   }
 
@@ -90,7 +90,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   }));
 }
 
-function endpointOf(service: Service, pod: Pod, ip: string): Address {
+function buildEndpoint(service: Service, pod: Pod, ip: string): Address {
   const hostname = podHostname(service, pod);
   return {
     ip,

@@ -60,7 +60,7 @@ export function groupsOfService(
       const key = JSON.stringify(ports);
       const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
       groups.set(key, group);
-      group.endpoints.push(endpointOf(service, pod, ip, nodeOf));
+      group.endpoints.push(buildEndpoint(service, pod, ip, nodeOf));
     }
     return groups.size > 0 ? [...groups.values()] : [{ addressType, ports: [], endpoints: [] }];
   });
@@ -75,7 +75,7 @@ function canonical(ip: string): string {
   return address ? formatIp(address) : ip;
 }
 
-function endpointOf(
+function buildEndpoint(
   service: Service,
   pod: Pod,
   ip: string,

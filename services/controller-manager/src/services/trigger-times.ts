@@ -25,7 +25,7 @@ export class TriggerTimeTracker {
    */
   since(key: string, service: Service, pods: readonly Stored<Pod>[]): string | undefined {
     const before = this.records.get(key);
-    const now = timesOf(service, pods);
+    const now = collectTimes(service, pods);
     if (!before) return now.created || undefined;
     const changed = [...now.pods]
       .filter(([name, time]) => time > (before.pods.get(name) ?? ""))
@@ -39,7 +39,7 @@ export class TriggerTimeTracker {
    * still reports the same change.
    */
   written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
-    this.records.set(key, timesOf(service, pods));
+    this.records.set(key, collectTimes(service, pods));
   }
 
   forget(key: string): void {
@@ -47,7 +47,7 @@ export class TriggerTimeTracker {
   }
 }
 
-function timesOf(service: Service, pods: readonly Stored<Pod>[]): ServiceState {
+function collectTimes(service: Service, pods: readonly Stored<Pod>[]): ServiceState {
   const readyAt = (pod: Pod) =>
     findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
   return {

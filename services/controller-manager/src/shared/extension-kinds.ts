@@ -48,14 +48,15 @@ export class ExtensionKinds extends DynamicTypes {
   }
 
   private update(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
-    const found = new Map(types.map((type) => [keyOf(type), type]));
+    const found = new Map(types.map((type) => [getTypeKey(type), type]));
     for (const type of this.all()) {
-      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type))) {
-        this.set(keyOf(type), undefined);
+      if (!found.has(getTypeKey(type)) && !stale.has(getApiVersion(type))) {
+        this.set(getTypeKey(type), undefined);
       }
     }
     for (const [key, type] of found) this.set(key, type);
   }
 }
 
-const keyOf = ({ resource, group }: ResourceType<KubeObject>): string => `${resource}.${group}`;
+const getTypeKey = ({ resource, group }: ResourceType<KubeObject>): string =>
+  `${resource}.${group}`;

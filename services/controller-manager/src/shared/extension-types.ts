@@ -39,7 +39,9 @@ export async function discoverExtensionTypes(
         b.spec.versionPriority - a.spec.versionPriority ||
         (a.metadata.name < b.metadata.name ? -1 : 1),
     );
-  const results = await Promise.all(remote.map((service) => typesOf(readPath, service, verbs)));
+  const results = await Promise.all(
+    remote.map((service) => discoverTypes(readPath, service, verbs)),
+  );
   const types = new Map<string, ResourceType<KubeObject>>();
   for (const type of results.flatMap((result) => result ?? [])) {
     const key = `${type.resource}.${type.group}`;
@@ -52,7 +54,7 @@ export async function discoverExtensionTypes(
 }
 
 /** Returns the kinds of one extension server, or undefined if it is unavailable. */
-async function typesOf(
+async function discoverTypes(
   readPath: PathReader,
   { spec, status }: APIService,
   verbs: readonly string[],

@@ -75,7 +75,7 @@ export interface StatefulSetPlan {
  */
 export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   const { set, pods } = view;
-  const plan: StatefulSetPlan = { phases: [], status: statusOf(view), waitsForClaim: false };
+  const plan: StatefulSetPlan = { phases: [], status: computeStatus(view), waitsForClaim: false };
   if (set.metadata.deletionTimestamp !== undefined) return plan;
   const ordered = set.spec?.podManagementPolicy !== "Parallel";
   const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) =>
@@ -220,7 +220,7 @@ const isAvailable = ({ set, nowMs }: StatefulSetView, pod: Pod): boolean =>
 const isUnavailable = (view: StatefulSetView, pod: Pod): boolean =>
   isPodTerminating(pod) || !isAvailable(view, pod);
 
-function statusOf(view: StatefulSetView): StatefulSetStatus {
+function computeStatus(view: StatefulSetView): StatefulSetStatus {
   const { set, pods, current, update } = view;
   const count = (predicate: (pod: Pod) => boolean) => pods.filter(predicate).length;
   const counts = {

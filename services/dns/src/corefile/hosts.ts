@@ -36,7 +36,7 @@ export function readHosts(
 
   let reverse = true;
   const entries: string[][] =
-    file || block.length === 0 ? entriesOf(readFile(file ?? "/etc/hosts")) : [];
+    file || block.length === 0 ? parseEntries(readFile(file ?? "/etc/hosts")) : [];
   for (const option of block) {
     if (/^[\da-fA-F]*[.:]/.test(option.name)) {
       entries.push([option.name, ...option.args]);
@@ -64,7 +64,7 @@ export function readHosts(
   return hosts;
 }
 
-const entriesOf = (text: string): string[][] =>
+const parseEntries = (text: string): string[][] =>
   text
     .split("\n")
     .map((line) => line.replace(/#.*/, "").trim().split(/\s+/))

@@ -89,7 +89,7 @@ function readServer(
   const [hosts] = named("hosts");
   const [kubernetes] = named("kubernetes");
   const settings = kubernetes && readKubernetes(kubernetes, zones, reportUnsupported);
-  const cache = cacheOf(named("cache")[0], settings?.domain, reportUnsupported);
+  const cache = parseCacheSettings(named("cache")[0], settings?.domain, reportUnsupported);
 
   const known = [
     ...BUILT_IN,
@@ -133,7 +133,7 @@ function readServer(
  * Parses the settings of the `cache` plugin.
  * @param domain the cluster's domain, whose names are never in the cache
  */
-function cacheOf(
+function parseCacheSettings(
   directive: Directive | undefined,
   domain: string | undefined,
   reportUnsupported: (what: string) => void,

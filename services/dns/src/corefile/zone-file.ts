@@ -46,7 +46,7 @@ export function readZoneFile(
     throw new CorefileError(line, `file: ${(error as Error).message}`, { cause: error });
   }
 
-  for (const record of recordsOf(text, zones[0] ?? "", (what) =>
+  for (const record of parseRecords(text, zones[0] ?? "", (what) =>
     reportUnsupported(`${what} in ${path}`),
   )) {
     const name = normalize(record.name);
@@ -65,7 +65,7 @@ export function readZoneFile(
  * Parses lines of the form "[name] [TTL] [class] type data". A line that starts with whitespace
  * reuses the previous name.
  */
-function* recordsOf(
+function* parseRecords(
   text: string,
   zone: string,
   reportUnsupported: (what: string) => void,

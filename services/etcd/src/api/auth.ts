@@ -132,11 +132,11 @@ export function serveAuth(router: Router, c: ApiContext): void {
   }));
   change("RoleGrantPermission", pb.AuthRoleGrantPermissionResponse, (request) => {
     const { name, perm } = decode(pb.AuthRoleGrantPermissionRequest, request);
-    return { op: "role-grant", role: name, permission: perm && permissionOf(perm) };
+    return { op: "role-grant", role: name, permission: perm && toPermission(perm) };
   });
   change("RoleRevokePermission", pb.AuthRoleRevokePermissionResponse, (request) => {
     const { role, key, rangeEnd } = decode(pb.AuthRoleRevokePermissionRequest, request);
-    return { op: "role-revoke", role, ...rangeOf(key, rangeEnd) };
+    return { op: "role-revoke", role, ...toKeyRange(key, rangeEnd) };
   });
   query("RoleGet", pb.AuthRoleGetResponse, (request, auth, authInfo) => {
     const { role } = decode(pb.AuthRoleGetRequest, request);
@@ -189,11 +189,11 @@ async function authenticate(
   }
 }
 
-function permissionOf(perm: { permType: number; key: Buffer; rangeEnd: Buffer }): Permission {
-  return { kind: PERMISSIONS[perm.permType] ?? "read", ...rangeOf(perm.key, perm.rangeEnd) };
+function toPermission(perm: { permType: number; key: Buffer; rangeEnd: Buffer }): Permission {
+  return { kind: PERMISSIONS[perm.permType] ?? "read", ...toKeyRange(perm.key, perm.rangeEnd) };
 }
 
-const rangeOf = (key: Buffer, end: Buffer): KeyRange => ({
+const toKeyRange = (key: Buffer, end: Buffer): KeyRange => ({
   key: key.toString("latin1"),
   end: end.length === 0 ? undefined : end.toString("latin1"),
 });

@@ -14,19 +14,19 @@ const { SERVING, SERVICE_UNKNOWN } = ServingStatus;
  */
 export function serveHealth(router: Router): void {
   router.unary("/grpc.health.v1.Health/Check", (request, call) => {
-    if (serviceOf(request) !== "") throw new RpcError(Code.NOT_FOUND, "unknown service");
+    if (decodeServiceName(request) !== "") throw new RpcError(Code.NOT_FOUND, "unknown service");
     call.reply(statusMessage(SERVING));
   });
   router.streaming(
     "/grpc.health.v1.Health/Watch",
     (call: StreamCall) => {
       call.onMessage = (request) =>
-        call.send(statusMessage(serviceOf(request) === "" ? SERVING : SERVICE_UNKNOWN));
+        call.send(statusMessage(decodeServiceName(request) === "" ? SERVING : SERVICE_UNKNOWN));
     },
     "server_stream",
   );
 }
 
-const serviceOf = (request: Buffer): string => decode(HealthCheckRequest, request).service;
+const decodeServiceName = (request: Buffer): string => decode(HealthCheckRequest, request).service;
 
 const statusMessage = (status: ServingStatus): Buffer => encode(HealthCheckResponse, { status });

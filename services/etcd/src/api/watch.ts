@@ -148,7 +148,7 @@ class WatchSession implements WatchSink {
 
     try {
       this.c.access.run(caller, (authInfo) => {
-        const range = rangeOf(request);
+        const range = toKeyRange(request);
         this.c.replica.stateMachine.auth.requireRead(authInfo, range);
         this.create(request, range);
       });
@@ -228,7 +228,7 @@ class WatchSession implements WatchSink {
     for (let from = 0; from < versions.length; ) {
       let to = from;
       for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++) {
-        bytes += sizeOf(versions[to]!);
+        bytes += estimateSize(versions[to]!);
       }
       const events = this.cache.join(versions.slice(from, to), open.prevKv, revision);
       this.send(
@@ -257,10 +257,10 @@ class WatchSession implements WatchSink {
 }
 
 /** Returns the range to watch. As in etcd, an empty key means the smallest possible key. */
-const rangeOf = ({ key, rangeEnd }: WatchCreateRequest): KeyRange => ({
+const toKeyRange = ({ key, rangeEnd }: WatchCreateRequest): KeyRange => ({
   key: key.length === 0 ? "\0" : key.toString("latin1"),
   end: rangeEnd.length === 0 ? undefined : rangeEnd.toString("latin1"),
 });
 
-const sizeOf = (v: Version) =>
+const estimateSize = (v: Version) =>
   v.key.length + v.size + (v.prev && !isTombstone(v.prev) ? v.prev.size : 0) + 64;

@@ -20,22 +20,22 @@ export function mergePermissions(permissions: Iterable<Permission>): RangePermis
   const read: Interval[] = [];
   const write: Interval[] = [];
   for (const p of permissions) {
-    if (p.kind !== "write") read.push(intervalOf(p));
-    if (p.kind !== "read") write.push(intervalOf(p));
+    if (p.kind !== "write") read.push(toInterval(p));
+    if (p.kind !== "read") write.push(toInterval(p));
   }
   return { read: merge(read), write: merge(write) };
 }
 
 /** Returns whether one of the intervals contains the whole range. */
 export function covers(intervals: readonly Interval[], range: KeyRange): boolean {
-  const { from, end } = intervalOf(range);
+  const { from, end } = toInterval(range);
   return intervals.some((i) => i.from <= from && !endsBefore(i.end, end));
 }
 
 /**
  * Returns the range as an interval. A single key becomes the interval up to the next possible key.
  */
-function intervalOf({ key, end }: KeyRange): Interval {
+function toInterval({ key, end }: KeyRange): Interval {
   if (end === undefined) return { from: key, end: `${key}\0` };
   return { from: key, end: end === NO_END ? undefined : end };
 }

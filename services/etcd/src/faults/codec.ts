@@ -40,20 +40,20 @@ export const encodeSetRequest = (faults: Partial<FaultSet>): Buffer =>
 export function decodeSetRequest(bytes: Buffer): Partial<FaultSet> {
   const { disk, network, clock } = decode(pb.SetFaultsRequest, bytes).faults ?? {};
   return {
-    ...(disk && { disk: diskOf(disk) }),
-    ...(network && { network: network.links.map(linkOf) }),
-    ...(clock && { clock: clockOf(clock) }),
+    ...(disk && { disk: decodeDiskFaults(disk) }),
+    ...(network && { network: network.links.map(decodeLinkFault) }),
+    ...(clock && { clock: decodeClockFaults(clock) }),
   };
 }
 
-const diskOf = (disk: pb.DiskFaults): DiskFaults => ({
+const decodeDiskFaults = (disk: pb.DiskFaults): DiskFaults => ({
   syncDelayMs: nonNegative(disk.syncDelayMs, "sync_delay_ms"),
   syncFailurePermille: permille(disk.syncFailurePermille, "sync_failure_permille"),
   full: disk.full,
   fullAfterBytes: nonNegative(disk.fullAfterBytes, "full_after_bytes"),
 });
 
-function linkOf(link: pb.LinkFault): LinkFault {
+function decodeLinkFault(link: pb.LinkFault): LinkFault {
   const direction = DIRECTIONS[link.direction];
   if (!direction) throw new WireError(`direction: ${link.direction} is not BOTH, OUT or IN`);
   return {
@@ -68,7 +68,7 @@ function linkOf(link: pb.LinkFault): LinkFault {
 }
 
 /** Validates and converts clock faults. A clock may run at half to twice its normal rate. */
-function clockOf({ offsetMs, driftPpm }: pb.ClockFaults): ClockFaults {
+function decodeClockFaults({ offsetMs, driftPpm }: pb.ClockFaults): ClockFaults {
   if (driftPpm < -500_000 || driftPpm > 1_000_000) {
     throw new WireError(`drift_ppm: must be between -500000 and 1000000, not ${driftPpm}`);
   }

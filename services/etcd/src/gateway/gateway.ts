@@ -38,7 +38,7 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
   const request = async (request: IncomingMessage, response: ServerResponse) => {
     for (const [name, value] of CORS) response.setHeader(name, value);
 
-    const path = pathOf(request);
+    const path = getRequestPath(request);
     if (!isGatewayPath(path)) return fallback(request, response);
     if (request.method === "OPTIONS") return void response.writeHead(200).end();
     const method = await methodAt(path);
@@ -50,7 +50,7 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
     const call = new GatewayCall(
       method,
       metadata(request),
-      sessionOf(request),
+      createSession(request),
       httpSink(response),
       maxChars,
     );
@@ -63,7 +63,7 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
 
   const upgrade = async (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on("error", () => socket.destroy());
-    const method = await methodAt(pathOf(request));
+    const method = await methodAt(getRequestPath(request));
     if (socket.destroyed) return;
     if (!method) {
       return void socket.end(
@@ -74,7 +74,7 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
       const call = new GatewayCall(
         method,
         metadata(request),
-        sessionOf(request),
+        createSession(request),
         webSocketSink(webSocket),
         maxChars,
       );
@@ -122,9 +122,9 @@ function webSocketSink(webSocket: WebSocket): ResponseSink {
 /**
  * Cuts off the query by hand, because `new URL` fails for "//", which is a valid path of a request.
  */
-const pathOf = (request: IncomingMessage) => beforeFirst(request.url ?? "/", "?");
+const getRequestPath = (request: IncomingMessage) => beforeFirst(request.url ?? "/", "?");
 
-const sessionOf = ({ socket }: IncomingMessage): Session => ({
+const createSession = ({ socket }: IncomingMessage): Session => ({
   socket,
   get destroyed() {
     return socket.destroyed;

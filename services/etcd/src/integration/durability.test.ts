@@ -57,7 +57,7 @@ test("after a failed fsync the member exits without acknowledging the write, and
     () => "acknowledged",
     () => "refused",
   );
-  assert.equal(await exitOf(leader), EXIT_FAILURE);
+  assert.equal(await waitForExit(leader), EXIT_FAILURE);
   assert.equal(await own, "refused");
   assert.match(lastError(leader), /failed to save Raft hard state and entries.*does not work.*EIO/);
   await write(20, others(leader));
@@ -69,7 +69,7 @@ test("on a full disk the member exits with a clear message, and with free space 
   const leader = await waitForLeader(clients);
   await faults(leader, { full: true, fullAfterBytes: 700 });
   const writes = write(20, others(leader));
-  assert.equal(await exitOf(leader), EXIT_FAILURE);
+  assert.equal(await waitForExit(leader), EXIT_FAILURE);
   await writes;
   assert.match(lastError(leader), /no space left on the disk of .*m\d.*free some space.*ENOSPC/);
   cluster.run(cluster.members[leader]!);
@@ -114,7 +114,7 @@ test("a WAL that has lost acknowledged entries is rejected", async () => {
   const file = lastSegment(i);
   truncateSync(file, readFileSync(file).length - 2000);
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), EXIT_FAILURE);
+  assert.equal(await waitForExit(i), EXIT_FAILURE);
   assert.match(lastError(i), /the member's log does not agree with its cluster/);
   await rejoin(i);
 });
@@ -126,7 +126,7 @@ test("a bit flip in the WAL is reported with file and offset, and the member rec
   const file = lastSegment(i);
   flipBit(file);
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), EXIT_FAILURE);
+  assert.equal(await waitForExit(i), EXIT_FAILURE);
   assert.match(
     lastError(i),
     new RegExp(`${file}: a record whose checksum does not match at offset \\d+`),
@@ -152,7 +152,7 @@ test("the member falls back to an older snapshot if one is corrupt, and fails to
   // names[1] is already corrupt, and a second flip would repair it.
   for (const name of readdirSync(dir)) if (name !== names[1]) flipBit(join(dir, name));
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), EXIT_FAILURE);
+  assert.equal(await waitForExit(i), EXIT_FAILURE);
   assert.match(lastError(i), /\.snap: snapshot is corrupt at offset \d+.*remove the member/);
   await rejoin(i);
 });
@@ -163,7 +163,7 @@ test("a member that lost its disk is rejected under its old id, regardless of --
   for (const state of ["new", "existing"]) {
     rmSync(dataDir(i), { recursive: true });
     cluster.run(cluster.members[i]!, ["--initial-cluster-state", state]);
-    assert.equal(await exitOf(i), EXIT_FAILURE, state);
+    assert.equal(await waitForExit(i), EXIT_FAILURE, state);
     assert.match(
       lastError(i),
       /member [0-9a-f]+ has already been bootstrapped.*etcdctl member remove/,
@@ -177,7 +177,7 @@ test("a member that has snapshots but no WAL fails to start", async () => {
   await cluster.kill(cluster.members[i]!);
   rmSync(join(dataDir(i), "member/wal"), { recursive: true });
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), EXIT_FAILURE);
+  assert.equal(await waitForExit(i), EXIT_FAILURE);
   assert.match(lastError(i), /holds no log, but there is a snapshot of entry \d+/);
   await rejoin(i);
 });
@@ -262,7 +262,7 @@ async function follower(): Promise<number> {
 const faults = (i: number, disk: Partial<DiskFaults>) =>
   new FaultsClient(cluster.members[i]!.peerUrl).set({ disk: { ...HEALTHY.disk, ...disk } });
 
-function exitOf(i: number): Promise<number | null> {
+function waitForExit(i: number): Promise<number | null> {
   const { process } = cluster.members[i]!;
   if (process!.exitCode !== null) return Promise.resolve(process!.exitCode);
   return within(new Promise((resolve) => process!.once("exit", resolve)), 180_000);

@@ -56,7 +56,7 @@ export function formatReport(outcomes: readonly HistoryOutcome[]): string {
 function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
   const seconds = Math.ceil(recorder.nowMs() / 1000);
   const writes = Array.from({ length: seconds }, () => 0);
-  for (const atMs of writesOf(recorder)) writes[Math.floor(atMs / 1000)]!++;
+  for (const atMs of listWriteTimes(recorder)) writes[Math.floor(atMs / 1000)]!++;
   const last = Math.max(...recorder.marks.map((m) => m.atMs), options.lengthMs);
   const max = Math.max(...writes, 1);
   const rows = writes.slice(0, Math.ceil(last / 1000) + 1).map((count, second) => {
@@ -75,7 +75,7 @@ function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
 function costs(outcomes: readonly HistoryOutcome[]): (string | number)[][] {
   const gaps = new Map<string, number[]>();
   for (const { recorder } of outcomes) {
-    const writes = writesOf(recorder);
+    const writes = listWriteTimes(recorder);
     for (const period of faultPeriods(recorder)) {
       const list = gaps.get(period.name) ?? [];
       list.push(longestGap(writes, period.fromMs, period.toMs + AFTER_MS));
@@ -89,7 +89,7 @@ function costs(outcomes: readonly HistoryOutcome[]): (string | number)[][] {
 }
 
 /** Returns the times at which writes were acknowledged, in order. */
-const writesOf = ({ operations }: Recorder) =>
+const listWriteTimes = ({ operations }: Recorder) =>
   operations
     .filter((o) => o.output && o.input.kind !== "get")
     .map((o) => o.return)

@@ -49,7 +49,7 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
     [
       BUCKETS.alarm,
       [...alarms].flatMap(([id, set]) =>
-        [...set].map((alarm): [Buffer, Buffer] => [alarmOf(id, alarm), EMPTY]),
+        [...set].map((alarm): [Buffer, Buffer] => [encodeAlarm(id, alarm), EMPTY]),
       ),
     ],
     [
@@ -59,8 +59,8 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
         [Buffer.from(AUTH_KEYS.revision), uint64(auth.revision)],
       ],
     ],
-    [BUCKETS.roles, roles.map((role) => [Buffer.from(role.name), roleOf(role)])],
-    [BUCKETS.users, users.map((user) => [Buffer.from(user.name), userOf(user)])],
+    [BUCKETS.roles, roles.map((role) => [Buffer.from(role.name), encodeRole(role)])],
+    [BUCKETS.users, users.map((user) => [Buffer.from(user.name), encodeUser(user)])],
     [BUCKETS.cluster, [[Buffer.from("clusterVersion"), Buffer.from(CLUSTER_VERSION)]]],
     [
       BUCKETS.lease,
@@ -126,12 +126,12 @@ function keyBucket(versions: readonly Version[]): Bucket {
       const key = revisionKey(v.mod, v.sub);
       return isTombstone(v) ? Buffer.concat([key, Buffer.from([TOMBSTONE])]) : key;
     },
-    value: (i) => kvOf(versions[i]!),
+    value: (i) => encodeKeyValue(versions[i]!),
   };
 }
 
 /** Encodes a version as an mvccpb.KeyValue. A deletion contains only the key. */
-function kvOf(v: Version): Buffer {
+function encodeKeyValue(v: Version): Buffer {
   const w = new Writer(v.key.length + v.size + 64).latin1(0x0a, v.key);
   if (isTombstone(v)) return w.finish();
   return w
@@ -215,7 +215,7 @@ function leaseKey(id: string): Buffer {
   return out;
 }
 
-const alarmOf = (id: number, alarm: number) =>
+const encodeAlarm = (id: number, alarm: number) =>
   encode(AlarmMember, { memberID: String(id), alarm: Object.values(AlarmType)[alarm] });
 
 const memberJson = (m: {
@@ -233,7 +233,7 @@ const memberJson = (m: {
     clientURLs: m.clientURLs,
   });
 
-const userOf = ({ name, hash, roles, noPassword }: User): Buffer =>
+const encodeUser = ({ name, hash, roles, noPassword }: User): Buffer =>
   encode(authpb.User, {
     name: Buffer.from(name),
     password: Buffer.from(hash),
@@ -241,12 +241,15 @@ const userOf = ({ name, hash, roles, noPassword }: User): Buffer =>
     options: { noPassword },
   });
 
-const roleOf = ({ name, permissions }: Role): Buffer =>
-  encode(authpb.Role, { name: Buffer.from(name), keyPermission: permissions.map(permissionOf) });
+const encodeRole = ({ name, permissions }: Role): Buffer =>
+  encode(authpb.Role, {
+    name: Buffer.from(name),
+    keyPermission: permissions.map(toProtoPermission),
+  });
 
 const { READ, WRITE, READWRITE } = authpb.Permission_Type;
 
-const permissionOf = ({ kind, key, end = "" }: Permission): authpb.Permission => ({
+const toProtoPermission = ({ kind, key, end = "" }: Permission): authpb.Permission => ({
   permType: { read: READ, write: WRITE, readwrite: READWRITE }[kind],
   key: Buffer.from(key, "latin1"),
   rangeEnd: Buffer.from(end, "latin1"),

@@ -22,11 +22,11 @@ export function importDatabase(data: Buffer, minTtlSeconds: number): StateMachin
   const stateMachine = new StateMachine(minTtlSeconds);
   stateMachine.store = new Store();
   db.forEach(BUCKETS.lease, (_key, value) => {
-    const { id, ttlSeconds } = leaseOf(value);
+    const { id, ttlSeconds } = decodeLease(value);
     stateMachine.lessor.import(id, ttlSeconds);
   });
   importKeys(db, stateMachine);
-  stateMachine.auth = AuthStore.from(authOf(db));
+  stateMachine.auth = AuthStore.from(readAuthState(db));
   return stateMachine;
 }
 
@@ -53,7 +53,7 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
   let inCompactedRange = true;
   db.forEach(BUCKETS.key, (key, value) => {
     const { main, sub, tombstone } = readRevisionKey(key);
-    const v = versionOf(value, main, sub, tombstone);
+    const v = decodeVersion(value, main, sub, tombstone);
     revision = Math.max(revision, main);
 
     if (main <= compacted) {
@@ -77,7 +77,7 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
   });
 }
 
-function versionOf(bytes: Buffer, mod: number, sub: number, tombstone: boolean): VersionFields {
+function decodeVersion(bytes: Buffer, mod: number, sub: number, tombstone: boolean): VersionFields {
   const v = { key: "", value: "", mod, sub, create: 0, version: 0, lease: "0" };
   const r = new Reader(bytes);
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
@@ -100,7 +100,7 @@ function versionOf(bytes: Buffer, mod: number, sub: number, tombstone: boolean):
   return v;
 }
 
-function leaseOf(bytes: Buffer): { id: string; ttlSeconds: number } {
+function decodeLease(bytes: Buffer): { id: string; ttlSeconds: number } {
   const lease = { id: "0", ttlSeconds: 0 };
   const r = new Reader(bytes);
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
@@ -115,7 +115,7 @@ function leaseOf(bytes: Buffer): { id: string; ttlSeconds: number } {
   return lease;
 }
 
-function authOf(db: BoltReader): AuthState {
+function readAuthState(db: BoltReader): AuthState {
   let enabled = false;
   let revision = 1;
   const users: User[] = [];
@@ -126,12 +126,12 @@ function authOf(db: BoltReader): AuthState {
       revision = Number(value.readBigUInt64BE(0));
     }
   });
-  db.forEach(BUCKETS.users, (_key, value) => users.push(userOf(value)));
-  db.forEach(BUCKETS.roles, (_key, value) => roles.push(roleOf(value)));
+  db.forEach(BUCKETS.users, (_key, value) => users.push(decodeUser(value)));
+  db.forEach(BUCKETS.roles, (_key, value) => roles.push(decodeRole(value)));
   return { enabled, revision, users, roles };
 }
 
-function userOf(bytes: Buffer): User {
+function decodeUser(bytes: Buffer): User {
   const { name, password, roles, options } = decode(authpb.User, bytes);
   return {
     name: name.toString(),
@@ -141,12 +141,12 @@ function userOf(bytes: Buffer): User {
   };
 }
 
-function roleOf(bytes: Buffer): Role {
+function decodeRole(bytes: Buffer): Role {
   const { name, keyPermission } = decode(authpb.Role, bytes);
-  return { name: name.toString(), permissions: keyPermission.map(permissionOf) };
+  return { name: name.toString(), permissions: keyPermission.map(fromProtoPermission) };
 }
 
-const permissionOf = ({ permType, key, rangeEnd }: authpb.Permission): Permission => ({
+const fromProtoPermission = ({ permType, key, rangeEnd }: authpb.Permission): Permission => ({
   kind: PERMISSIONS[permType] ?? "read",
   key: key.toString("latin1"),
   end: rangeEnd.toString("latin1") || undefined,

@@ -267,7 +267,7 @@ export class SimWatcher {
     }
     if (r.created) return;
     const { revision } = r.header!;
-    responses.push({ revision, events: r.events.map(eventOf), fragment: r.fragment });
+    responses.push({ revision, events: r.events.map(toWatchedEvent), fragment: r.fragment });
     const last = r.events.at(-1)?.kv?.modRevision;
     if (last === undefined) {
       this.next = Math.max(this.next, revision + 1);
@@ -287,7 +287,7 @@ const text = (bytes: Uint8Array) => Buffer.from(bytes).toString("latin1");
  * Returns an event for the checker. `prev` is left out if a compaction may have removed the
  * previous value.
  */
-function eventOf({ type, kv, prevKv }: Event): WatchedEvent {
+function toWatchedEvent({ type, kv, prevKv }: Event): WatchedEvent {
   const prev = prevKv ? { prev: text(prevKv.value) } : kv!.version === 1 ? { prev: null } : {};
   const base = { key: text(kv!.key), mod: kv!.modRevision, ...prev };
   return type === 1

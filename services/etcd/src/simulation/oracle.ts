@@ -55,7 +55,7 @@ export class Oracle {
       }
       this.revisions.push([...versions]);
       this.writtenAtMs.push(this.simulator.nowMs);
-      for (const v of versions) this.events.push(eventOf(v));
+      for (const v of versions) this.events.push(toWatchedEvent(v));
       return;
     }
     // A snapshot of a compacted store contains only the versions that are still visible, so the
@@ -82,7 +82,7 @@ const sameVersion = (a: Version, b: Version) =>
 const show = (v: Version) =>
   `${v.value || "(deleted)"} created ${v.create} version ${v.version} lease ${v.lease}`;
 
-function eventOf(v: Version): WatchedEvent {
+function toWatchedEvent(v: Version): WatchedEvent {
   const prev = v.prev && !isTombstone(v.prev) ? v.prev.value : null;
   return isTombstone(v)
     ? { type: "delete", key: v.key, mod: v.mod, prev }

@@ -2,20 +2,20 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { simulateEtcd } from "./simulate.ts";
 
-async function traceOf(seed: number): Promise<string[]> {
+async function recordTrace(seed: number): Promise<string[]> {
   const trace: string[] = [];
   await simulateEtcd({ seed, print: (line) => trace.push(line) });
   return trace;
 }
 
 test("the same seed produces the same run, line by line", async () => {
-  const once = await traceOf(7);
-  assert.deepEqual(await traceOf(7), once);
+  const once = await recordTrace(7);
+  assert.deepEqual(await recordTrace(7), once);
   assert.ok(once.length > 300, `${once.length} lines`);
 });
 
 test("another seed produces another run", async () => {
-  assert.notDeepEqual(await traceOf(8), await traceOf(9));
+  assert.notDeepEqual(await recordTrace(8), await recordTrace(9));
 });
 
 test("a failure names its seed and shows the previous events", async () => {

@@ -28,7 +28,7 @@ const write = (wal: Wal, batch: Partial<WalBatch>) =>
   );
 
 const ENTRIES = 24;
-const dataOf = (index: number) => `data of entry ${index} `.repeat(1 + (index % 4));
+const createEntryData = (index: number) => `data of entry ${index} `.repeat(1 + (index % 4));
 
 /** Returns the files of a log with several segments, where each batch was synced. */
 async function filled(): Promise<Map<string, Buffer>> {
@@ -39,7 +39,12 @@ async function filled(): Promise<Map<string, Buffer>> {
     undefined,
   );
   for (let index = 1; index <= ENTRIES; index++) {
-    const entry = { index, term: 1, kind: "normal" as const, data: Buffer.from(dataOf(index)) };
+    const entry = {
+      index,
+      term: 1,
+      kind: "normal" as const,
+      data: Buffer.from(createEntryData(index)),
+    };
     await write(wal, { entries: [entry], hardState: { term: 1, vote: 1, commit: index - 1 } });
   }
   await wal.close();
@@ -53,7 +58,7 @@ async function read(files: Map<string, Buffer>): Promise<number[] | string> {
     return (opened?.contents.entries ?? []).map((e) => {
       assert.equal(
         Buffer.from(e.data).toString(),
-        dataOf(e.index),
+        createEntryData(e.index),
         "an entry is what was written, or is not there",
       );
       return e.index;

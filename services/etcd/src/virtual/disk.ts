@@ -77,7 +77,7 @@ export class SimDisk {
       open: async (path, keepBytes) => {
         const before = this.files.get(path);
         const old = before ? contents(before).subarray(0, keepBytes) : Buffer.alloc(0);
-        const file = fileOf(old);
+        const file = createFile(old);
         await ioDelay(SYNC_MS);
         this.files.set(path, file);
         this.unsyncedRemovals.clear();
@@ -122,7 +122,7 @@ export class SimDisk {
           from = to;
         }
       }
-      Object.assign(file, fileOf(data));
+      Object.assign(file, createFile(data));
     }
     for (const [path, file] of this.unsyncedRemovals) {
       if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
@@ -147,7 +147,7 @@ export class SimDisk {
   /** Fills an empty disk with saved files. */
   load(files: Readonly<Record<string, string>>): void {
     for (const [path, text] of Object.entries(files)) {
-      this.files.set(path, fileOf(Buffer.from(text, "latin1")));
+      this.files.set(path, createFile(Buffer.from(text, "latin1")));
     }
   }
 
@@ -188,7 +188,7 @@ export class SimDisk {
 
       const fits = Math.min(data.length, this.freeBytes);
       this.freeBytes -= fits;
-      file.chunks.push(copyOf(data.subarray(0, fits)));
+      file.chunks.push(copyUnpooled(data.subarray(0, fits)));
       file.length += fits;
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
       if (zerosBytes > 0) file.zerosEndBytes = file.length + zerosBytes;
@@ -233,14 +233,14 @@ function contents(file: File): Buffer {
  * Copies into an unpooled buffer. Node allocates small buffers from shared 64 KB slabs, which each
  * small write would retain.
  */
-function copyOf(data: Uint8Array): Buffer {
+function copyUnpooled(data: Uint8Array): Buffer {
   const copy = Buffer.allocUnsafeSlow(data.length);
   copy.set(data);
   return copy;
 }
 
-const fileOf = (data: Buffer): File => ({
-  chunks: [copyOf(data)],
+const createFile = (data: Buffer): File => ({
+  chunks: [copyUnpooled(data)],
   length: data.length,
   durableBytes: data.length,
 });

@@ -99,7 +99,7 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
       const podPort = input.podPort(gateway, port);
       if (podPort !== undefined) {
         entries.push(
-          entryOf(
+          compileEntry(
             podPort,
             port,
             listeners.filter((state) => isValid(state) && state.listener.port === port),
@@ -302,7 +302,11 @@ function attachRoute(
   return statuses;
 }
 
-function entryOf(podPort: number, publicPort: number, states: readonly ListenerState[]): Entry {
+function compileEntry(
+  podPort: number,
+  publicPort: number,
+  states: readonly ListenerState[],
+): Entry {
   const listeners = new HostTable<Listener>("many");
   const certificates = new HostTable<Certificate>("many");
   for (const { listener, certificates: listenerCerts, routes } of states) {

@@ -5,7 +5,7 @@ import { compile, gateway, NAMESPACE, only, route, to } from "../testing/gateway
 import type { GatewayInput } from "./compile.ts";
 
 /** The statuses and reasons of a route's conditions, such as "Accepted=True/Accepted". */
-function conditionsOf(subject: HttpRoute, input: Partial<GatewayInput> = {}): string[] {
+function computeConditions(subject: HttpRoute, input: Partial<GatewayInput> = {}): string[] {
   const { routes } = compile({ httpRoutes: [subject], ...input });
   return routes
     .get(subject)!
@@ -19,30 +19,33 @@ test("conditions of routes", () => {
   const rejected = (reason: string) => [`Accepted=False/${reason}`, good[1]];
   const unresolved = (reason: string) => [good[0], `ResolvedRefs=False/${reason}`];
 
-  assert.deepEqual(conditionsOf(route([to("v1")])), good);
+  assert.deepEqual(computeConditions(route([to("v1")])), good);
   const gateways = [gateway("gateway", ["a.com"])];
   assert.deepEqual(
-    conditionsOf(route([to("v1")], { hostnames: ["b.com"] }), { gateways }),
+    computeConditions(route([to("v1")], { hostnames: ["b.com"] }), { gateways }),
     rejected("NoMatchingListenerHostname"),
   );
-  assert.deepEqual(conditionsOf(route([to("v1")], only("none"))), rejected("NoMatchingParent"));
+  assert.deepEqual(
+    computeConditions(route([to("v1")], only("none"))),
+    rejected("NoMatchingParent"),
+  );
 
   const outside = {
     ...route([to("v1")], { parentRefs: [{ name: "gateway", namespace: NAMESPACE }] }),
     metadata: { name: "r", namespace: "other" },
   };
-  assert.deepEqual(conditionsOf(outside), rejected("NotAllowedByListeners"));
+  assert.deepEqual(computeConditions(outside), rejected("NotAllowedByListeners"));
   assert.deepEqual(
-    conditionsOf(route([{ backendRefs: [{ name: "a", kind: "Other" }] }])),
+    computeConditions(route([{ backendRefs: [{ name: "a", kind: "Other" }] }])),
     unresolved("InvalidKind"),
   );
   assert.deepEqual(
-    conditionsOf(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])),
+    computeConditions(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])),
     unresolved("BackendNotFound"),
   );
 
   const foreign = route([{ backendRefs: [{ name: "v1", namespace: "apps", port: 8080 }] }]);
-  assert.deepEqual(conditionsOf(foreign), unresolved("RefNotPermitted"));
+  assert.deepEqual(computeConditions(foreign), unresolved("RefNotPermitted"));
 
   const grant = (name: string): ReferenceGrant => ({
     metadata: { name: "g", namespace: "apps" },
@@ -51,8 +54,11 @@ test("conditions of routes", () => {
       to: [{ group: "", kind: "Service", name }],
     },
   });
-  assert.deepEqual(conditionsOf(foreign, { grants: [grant("v1")] }), good);
-  assert.deepEqual(conditionsOf(foreign, { grants: [grant("v2")] }), unresolved("RefNotPermitted"));
+  assert.deepEqual(computeConditions(foreign, { grants: [grant("v1")] }), good);
+  assert.deepEqual(
+    computeConditions(foreign, { grants: [grant("v2")] }),
+    unresolved("RefNotPermitted"),
+  );
 });
 
 test("conditions of listeners: GatewayInvalidRouteKind, GatewayInvalidTLSConfiguration, GatewayWithAttachedRoutes", () => {

@@ -44,7 +44,7 @@ export interface GatewayDeps {
 
 const BY_GATEWAY = "gateway";
 
-const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
+const getObjectKey = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 /** Watches Gateway API objects once their CRDs are installed, and updates their statuses. */
 export class GatewayController {
@@ -104,10 +104,10 @@ export class GatewayController {
       checkCertificate,
     });
     for (const gateway of this.compiled.gateways.keys()) {
-      this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);
+      this.statuses.queue.add(`Gateway ${getObjectKey(gateway)}`);
     }
     for (const [route, { kind }] of this.compiled.routes) {
-      this.statuses.queue.add(`${kind} ${keyOf(route)}`);
+      this.statuses.queue.add(`${kind} ${getObjectKey(route)}`);
     }
     for (const service of this.gatewayServices()) {
       this.statuses.queue.add(`Gateway ${service.metadata.annotations?.[GATEWAY_ANNOTATION]}`);
@@ -143,7 +143,7 @@ export class GatewayController {
   }
 
   private serviceOf(gateway: Gateway): Service | undefined {
-    return this.services.lister.byIndex(BY_GATEWAY, keyOf(gateway))[0];
+    return this.services.lister.byIndex(BY_GATEWAY, getObjectKey(gateway))[0];
   }
 
   /** Returns the key of a Service's Gateway, if any. Only the proxy's namespace is trusted. */
@@ -164,8 +164,9 @@ export class GatewayController {
     if (kind === "Gateway") return this.syncGateway(id);
     const { client, clock } = this.deps;
     const [route, desired] =
-      [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ??
-      [];
+      [...this.compiled.routes].find(
+        ([one, found]) => found.kind === kind && getObjectKey(one) === id,
+      ) ?? [];
     if (!route || !desired) return;
     const status = routeStatus(route, desired.parents, clock.now());
     if (jsonEqual(status.parents, route.status?.parents ?? [])) return;
@@ -200,7 +201,8 @@ export class GatewayController {
   /** Reconciles a Gateway's Service and status, or deletes the Service of a deleted Gateway. */
   private async syncGateway(id: string): Promise<void> {
     const { client, clock, sources } = this.deps;
-    const [gateway, desired] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
+    const [gateway, desired] =
+      [...this.compiled.gateways].find(([one]) => getObjectKey(one) === id) ?? [];
     if (!gateway || !desired) {
       for (const { metadata } of this.services.lister.byIndex(BY_GATEWAY, id)) {
         await client

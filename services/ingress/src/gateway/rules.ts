@@ -139,8 +139,8 @@ function compileRule(
       bodyBytes: 0,
       connectMs: CONNECT_MS,
       readMs: 0,
-      requestMs: limitOf(timeouts?.request),
-      attemptMs: limitOf(timeouts?.backendRequest),
+      requestMs: parseTimeout(timeouts?.request),
+      attemptMs: parseTimeout(timeouts?.backendRequest),
     },
   };
 }
@@ -155,7 +155,7 @@ const FILTERS = new Set([
 ]);
 
 /** Parses a timeout into milliseconds. "0s" means that there is no limit. */
-const limitOf = (duration: string | undefined): number | undefined =>
+const parseTimeout = (duration: string | undefined): number | undefined =>
   (duration && parseDuration(duration)) || undefined;
 
 function headerChange(

@@ -46,7 +46,7 @@ const networks =
 const UNITS: Record<string, number> = { "": 1, k: 1 << 10, m: 1 << 20, g: 1 << 30 };
 
 /** Sizes are written as in nginx: "8m". */
-function sizeOf(value: string): number {
+function parseSize(value: string): number {
   const [, amount, unit = ""] = /^(\d+)([kmg]?)$/i.exec(value) ?? [];
   const factor = UNITS[unit.toLowerCase()];
   if (amount === undefined || factor === undefined) throw new Error('must be a size such as "8m"');
@@ -161,7 +161,7 @@ const READERS: Record<string, Reader> = {
   "canary-by-cookie": (s, value) => void (s.canary.cookie = value),
   "canary-weight": number((s, value) => void (s.canary.weight = value)),
   "canary-weight-total": number((s, value) => void (s.canary.total = value)),
-  "proxy-body-size": (s, value) => void (s.limits.bodyBytes = sizeOf(value)),
+  "proxy-body-size": (s, value) => void (s.limits.bodyBytes = parseSize(value)),
   "proxy-connect-timeout": number((s, value) => void (s.limits.connectMs = value * 1000)),
   "proxy-read-timeout": number((s, value) => void (s.limits.readMs = value * 1000)),
   // The read timeout also covers a pod that stops reading the request body.

@@ -182,7 +182,7 @@ export class Forwarder {
     for (const { target, probability } of call.rule.mirrors ?? []) {
       const [address] = balancer.order(target);
       if (address === undefined || random.next() >= probability) continue;
-      const body = common.body && copyOf(common.body);
+      const body = common.body && copyBody(common.body);
       const outbound = {
         ...common,
         protocol: target.protocol,
@@ -214,7 +214,7 @@ function errorBackend(
   return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...backendInfo] } };
 }
 
-function copyOf(body: Readable): PassThrough {
+function copyBody(body: Readable): PassThrough {
   const copy = new PassThrough();
   copy.on("error", () => {});
   // A listener would make the body flow at once. It must wait until a pod is connected.

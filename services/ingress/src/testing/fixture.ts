@@ -194,7 +194,7 @@ export class IngressFixture {
       request.on("error", reject);
       request.end(body);
     });
-    const text = await textOf(response);
+    const text = await readText(response);
     const isEcho = response.headers["content-type"] === "application/json";
     return {
       code: response.statusCode!,
@@ -223,7 +223,7 @@ export async function listen(server: Server | http2.Http2Server): Promise<number
   return (server.address() as AddressInfo).port;
 }
 
-async function textOf(stream: AsyncIterable<Buffer>): Promise<string> {
+async function readText(stream: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of stream) chunks.push(chunk);
   return Buffer.concat(chunks).toString("utf8");
@@ -234,7 +234,7 @@ async function echo(
   request: IncomingMessage,
   response: http.ServerResponse,
 ): Promise<void> {
-  const body = await textOf(request);
+  const body = await readText(request);
   const { method, url, headers } = request;
   response.writeHead(200, { "content-type": "application/json", "x-pod": pod });
   response.end(JSON.stringify({ pod, method, url, headers, body }));

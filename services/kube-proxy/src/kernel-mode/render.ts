@@ -68,21 +68,21 @@ export function render(
         familyRules
           .map(({ affinityMs }) => affinityMs)
           .filter((affinityMs) => affinityMs !== undefined)
-          .map(secondsOf),
+          .map(toSeconds),
       ),
     ].sort();
-    for (const [name, set] of setsOf(familyRules, numbers, layer, timeouts)) {
+    for (const [name, set] of buildSets(familyRules, numbers, layer, timeouts)) {
       sets.set(`${layer.table} ${name}`, set);
     }
-    chains.set(layer.table, chainsOf(layer, network, timeouts, restricted));
+    chains.set(layer.table, renderChains(layer, network, timeouts, restricted));
   }
   return { table: TABLE, sets, chains };
 }
 
-const secondsOf = (durationMs: number): number => Math.ceil(durationMs / 1000);
+const toSeconds = (durationMs: number): number => Math.ceil(durationMs / 1000);
 const sourceChain = ({ sources = [] }: Rule): string => `from_${digest(sources.join())}`;
 
-function setsOf(
+function buildSets(
   rules: readonly Rule[],
   numbers: EndpointNumbers,
   { address }: Layer,
@@ -101,7 +101,7 @@ function setsOf(
   };
 
   for (const rule of rules) {
-    const key = keyOf(rule);
+    const key = formatRuleKey(rule);
     const { backends, internal, affinityMs, sources, preserveSource } = rule;
 
     /**
@@ -144,7 +144,7 @@ function setsOf(
     }
 
     if (affinityMs !== undefined && allBackends(rule).length > 0) {
-      found.sticky.add(`${key} : goto sticky_${secondsOf(affinityMs)}`);
+      found.sticky.add(`${key} : goto sticky_${toSeconds(affinityMs)}`);
     }
   }
 
@@ -170,7 +170,7 @@ function setsOf(
 /** Maximum number of session affinity entries per timeout value. */
 const MAX_CLIENTS = 65_536;
 
-const keyOf = ({ address, protocol, port }: Rule): string =>
+const formatRuleKey = ({ address, protocol, port }: Rule): string =>
   `${address} . ${protocol.toLowerCase()} . ${port}`;
 
 /**
@@ -181,7 +181,7 @@ const keyOf = ({ address, protocol, port }: Rule): string =>
 export const endpointId = ({ key, affinityMs }: Rule, backend: string): string =>
   affinityMs === undefined ? backend : `${key} ${backend}`;
 
-function chainsOf(
+function renderChains(
   { table }: Layer,
   network: NetworkConfig,
   timeouts: readonly number[],

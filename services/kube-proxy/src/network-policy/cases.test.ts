@@ -8,10 +8,10 @@ import { CASES, expectsAllowed, type Step } from "./testing/cases.ts";
 
 const NAMES = ["x", "y", "z"].flatMap((ns) => ["a", "b", "c"].map((pod) => `${ns}/${pod}`));
 const NODES = ["n1", "n2"];
-const addressOf = (name: string) =>
+const getPodAddress = (name: string) =>
   `10.244.${1 + (NAMES.indexOf(name) % 2)}.${10 + NAMES.indexOf(name)}`;
 
-function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
+function buildInputs({ policies, labels = {} }: Step): PolicyInputs {
   const pods: PodInfo[] = NAMES.map((name, i) => {
     const [namespace, pod] = name.split("/") as [string, string];
     const ports = [80, 81].flatMap((port) =>
@@ -25,7 +25,7 @@ function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
       namespace,
       labels: { pod, ...labels[name] },
       node: NODES[i % 2]!,
-      ips: [addressOf(name)],
+      ips: [getPodAddress(name)],
       ports,
     };
   });
@@ -33,7 +33,7 @@ function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
   const namespaces = new Map(
     ["x", "y", "z"].map((ns) => [ns, { ns, "kubernetes.io/metadata.name": ns, ...labels[ns] }]),
   );
-  const text = JSON.stringify(policies).replace(/IP\(([^)]+)\)/g, (_, name) => addressOf(name));
+  const text = JSON.stringify(policies).replace(/IP\(([^)]+)\)/g, (_, name) => getPodAddress(name));
   const parsed = Object.entries(JSON.parse(text)).map(([key, spec]) => {
     const [namespace, name] = key.split("/") as [string, string];
     return parsePolicy({
@@ -47,7 +47,7 @@ function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
 for (const [name, steps] of Object.entries(CASES)) {
   test(name, () => {
     for (const [index, step] of steps.entries()) {
-      const inputs = inputsOf(step);
+      const inputs = buildInputs(step);
       const model = new PolicyModel(inputs);
       const compiled = new Map(
         NODES.map((node) => [node, compile(inputs, { node, nodes: [], services: [] })]),
@@ -58,8 +58,8 @@ for (const [name, steps] of Object.entries(CASES)) {
         for (const to of NAMES) {
           if (from === to) continue;
           const connection = {
-            client: addressOf(from),
-            server: addressOf(to),
+            client: getPodAddress(from),
+            server: getPodAddress(to),
             protocol: step.protocol ?? "TCP",
             port: step.port,
           } as const;

@@ -33,13 +33,13 @@ interface ConnectionExprs {
   server: string;
   port: string;
 }
-const forwardOf = ({ table }: Layer): ConnectionExprs => ({
+const buildForwardExprs = ({ table }: Layer): ConnectionExprs => ({
   suffix: "",
   client: `ct original ${table} saddr`,
   server: `ct reply ${table} saddr`,
   port: "ct reply proto-src",
 });
-const backwardOf = ({ table }: Layer): ConnectionExprs => ({
+const buildBackwardExprs = ({ table }: Layer): ConnectionExprs => ({
   suffix: "_reversed",
   client: `ct reply ${table} saddr`,
   server: `ct original ${table} saddr`,
@@ -65,7 +65,7 @@ export function render(
   const layers = buildLayers(families);
   const sets = new Map<string, NftSet>();
   for (const layer of layers) {
-    for (const [name, set] of setsOf(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
+    for (const [name, set] of buildSets(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
     const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter(
       (ip) => getIpFamily(ip) === layer.family,
     );
@@ -83,7 +83,7 @@ export function render(
 }
 
 /** Returns the sets of one IP family, by name. */
-function setsOf(
+function buildSets(
   { grants, ingress, egress, services, nodes }: Compiled,
   { family, address }: Layer,
 ): Map<string, NftSet> {
@@ -126,8 +126,8 @@ function setsOf(
 
 function ipChains({ chains, services }: Compiled, layer: Layer): string {
   const { table } = layer;
-  const forward = forwardOf(layer);
-  const backward = backwardOf(layer);
+  const forward = buildForwardExprs(layer);
+  const backward = buildBackwardExprs(layer);
 
   const policyChecks = ({ suffix, client, server }: ConnectionExprs) => [
     `${client} vmap @egress${suffix}`,

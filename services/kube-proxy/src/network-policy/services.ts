@@ -53,7 +53,7 @@ export function compileServices(
     if (service.backends.length === 0) continue;
     const key = `${service.address} ${service.protocol} ${service.port}`;
 
-    const clients = clientsOf(service, context);
+    const clients = findAllowedClients(service, context);
     if (clients) {
       const name = `clients_${digest([...clients.keys()].sort().join("\n"))}`;
       filter.ingress.set(key, name);
@@ -76,7 +76,7 @@ export function compileServices(
 }
 
 /** Returns the clients that may use at least one endpoint, or undefined if every client may. */
-function clientsOf(
+function findAllowedClients(
   { protocol, backends }: ServiceAddress,
   { model, grants }: Context,
 ): Map<string, Grant["others"]> | undefined {

@@ -206,7 +206,7 @@ export function resources(
 }
 
 /** Returns what a pod takes from the node's resources. */
-function requestsOf(pod: Pod): ResourceList {
+function computeRequests(pod: Pod): ResourceList {
   const claimed = claimedResources(pod);
   return Object.fromEntries(
     Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)),
@@ -223,8 +223,8 @@ export function findShortages(
   if (others.length + 1 > pods) {
     shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
   }
-  const requests = requestsOf(pod);
-  const used = others.map(requestsOf);
+  const requests = computeRequests(pod);
+  const used = others.map(computeRequests);
   const names = [...FIRST, ...Object.keys(requests).filter((name) => !FIRST.includes(name))];
   for (const name of names) {
     const requested = getAmount(name, requests);

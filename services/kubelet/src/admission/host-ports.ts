@@ -26,7 +26,7 @@ interface HostPort {
  * Returns the ports of the host that a pod uses. In the host network, these are all container
  * ports.
  */
-function hostPortsOf(pod: Pod): HostPort[] {
+function listHostPorts(pod: Pod): HostPort[] {
   return [...mainContainers(pod), ...initContainers(pod).filter(isSidecar)]
     .flatMap((c) => c.ports ?? [])
     .map((p) => ({
@@ -42,10 +42,10 @@ function hostPortsOf(pod: Pod): HostPort[] {
  * collides with every address.
  */
 export function hostPortsCollide(a: Pod, b: Pod): boolean {
-  const taken = hostPortsOf(b);
+  const taken = listHostPorts(b);
   const sameAddress = (x: HostPort, y: HostPort) =>
     x.ip === y.ip || x.ip === "0.0.0.0" || y.ip === "0.0.0.0";
-  return hostPortsOf(a).some((x) =>
+  return listHostPorts(a).some((x) =>
     taken.some((y) => x.port === y.port && x.protocol === y.protocol && sameAddress(x, y)),
   );
 }

@@ -65,8 +65,8 @@ function getPodsToPreemptByDistance(pods: readonly Pod[], missing: Missing): Pod
       .sort(
         (a, b) =>
           distance(left, a) - distance(left, b) ||
-          requestOf(a, "memory") - requestOf(b, "memory") ||
-          requestOf(a, "cpu") - requestOf(b, "cpu"),
+          getRequestedAmount(a, "memory") - getRequestedAmount(b, "memory") ||
+          getRequestedAmount(a, "cpu") - getRequestedAmount(b, "cpu"),
       );
     if (!best) break;
     chosen.push(best);
@@ -74,7 +74,7 @@ function getPodsToPreemptByDistance(pods: readonly Pod[], missing: Missing): Pod
   return chosen;
 }
 
-const requestOf = (pod: Pod, name: string): number =>
+const getRequestedAmount = (pod: Pod, name: string): number =>
   name === "pods" ? 1 : getAmount(name, podRequests(pod.spec));
 
 /**
@@ -84,7 +84,7 @@ const requestOf = (pod: Pod, name: string): number =>
 function distance(missing: Missing, pod: Pod): number {
   let sum = 0;
   for (const [name, amount] of missing) {
-    sum += (Math.max(0, amount - requestOf(pod, name)) / amount) ** 2;
+    sum += (Math.max(0, amount - getRequestedAmount(pod, name)) / amount) ** 2;
   }
   return sum;
 }
@@ -92,7 +92,7 @@ function distance(missing: Missing, pod: Pod): number {
 function without(missing: Missing, pods: readonly Pod[]): Missing {
   const left = [...missing].map(
     ([name, amount]) =>
-      [name, pods.reduce((rest, pod) => rest - requestOf(pod, name), amount)] as const,
+      [name, pods.reduce((rest, pod) => rest - getRequestedAmount(pod, name), amount)] as const,
   );
   return new Map(left.filter(([, amount]) => amount > 0));
 }

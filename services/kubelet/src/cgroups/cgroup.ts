@@ -70,7 +70,7 @@ export async function readCgroup(
   // Statistics are best effort: the process may exit at any moment, and which files exist depends
   // on the kernel.
   const membership = await readProcFile(main, "cgroup", proc);
-  const paths = new Map(membership.split("\n").flatMap((line) => membershipOf(line)));
+  const paths = new Map(membership.split("\n").flatMap((line) => parseMembership(line)));
   const path = [...paths.values()].find((each) => each.includes(containerId));
   const root = cgroupRoot(roots);
   if (!path || !root) return undefined;
@@ -105,7 +105,7 @@ export const cgroupRoot = (roots = ROOTS): string | undefined =>
  * Parses a line of /proc/PID/cgroup. "4:cpu,cpuacct:/docker/ID" leads to one entry for each
  * controller. In v2 the controller is "".
  */
-function membershipOf(line: string): [string, string][] {
+function parseMembership(line: string): [string, string][] {
   const [, controllers = "", path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
   return path === undefined ? [] : controllers.split(",").map((controller) => [controller, path]);
 }

@@ -114,7 +114,7 @@ const podSettings = (flags: KubeletFlags) => ({
 const imageSettings = (flags: KubeletFlags) => ({
   serializeImagePulls: flags["serialize-image-pulls"],
   imageVerification: {
-    policy: oneOf(
+    policy: parseChoice(
       "image-pull-credentials-verification-policy",
       flags["image-pull-credentials-verification-policy"],
       VERIFICATION_POLICIES,
@@ -148,7 +148,10 @@ async function serverSettings(
       },
     },
     authorization: {
-      mode: oneOf("authorization-mode", flags["authorization-mode"], ["AlwaysAllow", "Webhook"]),
+      mode: parseChoice("authorization-mode", flags["authorization-mode"], [
+        "AlwaysAllow",
+        "Webhook",
+      ]),
       authorizedTTLMs: flags["authorization-webhook-cache-authorized-ttl"],
       unauthorizedTTLMs: flags["authorization-webhook-cache-unauthorized-ttl"],
     },
@@ -183,7 +186,7 @@ async function loadServingPair(
     : servingCertificate(deps, flags["cert-dir"], nodeName, nodeIPs);
 }
 
-function oneOf<const T extends string>(flag: string, text: string, known: readonly T[]): T {
+function parseChoice<const T extends string>(flag: string, text: string, known: readonly T[]): T {
   const found = known.find((each) => each === text);
   if (found !== undefined) return found;
   throw new FlagError(

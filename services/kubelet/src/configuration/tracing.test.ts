@@ -5,7 +5,7 @@ import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { KUBELET_FLAGS } from "../flags.ts";
 import { withConfigFile } from "./read.ts";
 
-const settingsOf = (text: string) =>
+const parseSettings = (text: string) =>
   settingsOfPairs(
     parseFlags(
       KUBELET_FLAGS,
@@ -14,22 +14,22 @@ const settingsOf = (text: string) =>
   );
 
 test("the field tracing turns tracing on, even if it is empty", () => {
-  assert.equal(settingsOf(""), undefined);
-  assert.equal(settingsOf("tracing:"), undefined);
-  assert.deepEqual(settingsOf("tracing: {}"), {
+  assert.equal(parseSettings(""), undefined);
+  assert.equal(parseSettings("tracing:"), undefined);
+  assert.deepEqual(parseSettings("tracing: {}"), {
     endpoint: "localhost:4317",
     samplingRatePerMillion: 0,
   });
-  assert.deepEqual(settingsOf("tracing: {endpoint: 'a:1', samplingRatePerMillion: 5}"), {
+  assert.deepEqual(parseSettings("tracing: {endpoint: 'a:1', samplingRatePerMillion: 5}"), {
     endpoint: "a:1",
     samplingRatePerMillion: 5,
   });
 });
 
 test("invalid tracing settings are rejected", () => {
-  assert.throws(() => settingsOf("tracing: true"), /tracing: must be an object/);
+  assert.throws(() => parseSettings("tracing: true"), /tracing: must be an object/);
   assert.throws(
-    () => settingsOf("tracing: {samplingRatePerMillion: -1, rate: 1}"),
+    () => parseSettings("tracing: {samplingRatePerMillion: -1, rate: 1}"),
     /sampling rate must be positive; unknown field "rate"/,
   );
 });

@@ -12,7 +12,7 @@ const MAX_NAME_LENGTH = 255 - ".log".length;
  * Returns the directory of the links, and how those of a pod begin.
  * @param podLogs <pod logs>/<namespace>_<pod>_<uid>
  */
-function linksOf(podLogs: string): { directory: string; prefix: string } {
+function locateLinks(podLogs: string): { directory: string; prefix: string } {
   const [namespace, pod] = basename(podLogs).split("_");
   return {
     directory: join(podLogs, "../../containers"),
@@ -25,7 +25,7 @@ function linksOf(podLogs: string): { directory: string; prefix: string } {
  * works wherever /var/log is mounted.
  */
 export async function linkLog(log: string, containerId: string): Promise<void> {
-  const { directory, prefix } = linksOf(dirname(dirname(log)));
+  const { directory, prefix } = locateLinks(dirname(dirname(log)));
   const name = `${prefix}${basename(dirname(log))}-${containerId}`.slice(0, MAX_NAME_LENGTH);
   await symlink(relative(directory, log), join(directory, `${name}.log`)).catch(
     ignoreErrorCodes("ENOENT", "EEXIST"),
@@ -34,7 +34,7 @@ export async function linkLog(log: string, containerId: string): Promise<void> {
 
 /** Removes a pod's links to `path`, or to the logs in it. */
 export async function unlinkLogs(podLogs: string, path = podLogs): Promise<void> {
-  const { directory, prefix } = linksOf(podLogs);
+  const { directory, prefix } = locateLinks(podLogs);
   const names = (await readdir(directory).catch(undefinedIfMissing)) ?? [];
   for (const link of names
     .filter((name) => name.startsWith(prefix))

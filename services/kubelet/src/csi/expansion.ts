@@ -90,10 +90,14 @@ export class VolumeExpansion {
    */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const capacity = claim?.status?.capacity?.["storage"];
-    if (capacity === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) {
+    if (
+      capacity === undefined ||
+      use.readOnly ||
+      this.handledSizes.get(getVolumeKey(use)) === use.size
+    ) {
       return false;
     }
-    return NODE_RESIZE_STATUSES.includes(resizeStatusOf(claim!)) && isSmaller(capacity, use.size);
+    return NODE_RESIZE_STATUSES.includes(getResizeStatus(claim!)) && isSmaller(capacity, use.size);
   }
 
   /**
@@ -106,11 +110,11 @@ export class VolumeExpansion {
     try {
       // Drivers without this capability finish expansions in their controller.
       if (!(await expander.expands())) return;
-      if (resizeStatusOf(claim) === "NodeResizePending") {
+      if (getResizeStatus(claim) === "NodeResizePending") {
         await this.deps.progressed(claim, "NodeResizeInProgress");
       }
       await expander.expand(quantityValue(use.size)).catch(async (error) => {
-        if (resizeStatusOf(claim) !== undefined && expander.isFinal(error)) {
+        if (getResizeStatus(claim) !== undefined && expander.isFinal(error)) {
           await this.recordFailure(use, claim, error);
         }
         throw error;
@@ -120,14 +124,14 @@ export class VolumeExpansion {
       const why = `Expander.NodeExpand failed to expand the volume : ${formatError(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
       if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
-      if (onlyOffline) this.handledSizes.set(keyOf(use), use.size);
+      if (onlyOffline) this.handledSizes.set(getVolumeKey(use), use.size);
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${use.name}" : ${why}`;
       this.deps.event(pod, "Warning", "VolumeResizeFailed", message);
       return;
     }
 
-    this.handledSizes.set(keyOf(use), use.size);
-    this.failed.delete(keyOf(use));
+    this.handledSizes.set(getVolumeKey(use), use.size);
+    this.failed.delete(getVolumeKey(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;
     for (const object of [pod, claim]) {
       this.deps.event(object, "Normal", "FileSystemResizeSuccessful", message);
@@ -144,9 +148,9 @@ export class VolumeExpansion {
     // controller.
     const requested = claim.spec?.resources?.requests?.["storage"] ?? use.size;
     const isInfeasible =
-      this.failed.has(keyOf(use)) &&
+      this.failed.has(getVolumeKey(use)) &&
       (isSmaller(requested, use.size) || isSmaller(use.size, requested));
-    this.failed.add(keyOf(use));
+    this.failed.add(getVolumeKey(use));
     const step =
       isInfeasible || INFEASIBLE.includes((error as { code: unknown }).code)
         ? "NodeResizeInfeasible"
@@ -159,14 +163,14 @@ export class VolumeExpansion {
    * may succeed at the next mount.
    */
   forget(volume: Pick<CsiVolumeSpec, "driver" | "handle">): void {
-    this.handledSizes.delete(keyOf(volume));
-    this.failed.delete(keyOf(volume));
+    this.handledSizes.delete(getVolumeKey(volume));
+    this.failed.delete(getVolumeKey(volume));
   }
 }
 
-const resizeStatusOf = ({ status }: PersistentVolumeClaim): string | undefined =>
+const getResizeStatus = ({ status }: PersistentVolumeClaim): string | undefined =>
   status?.allocatedResourceStatuses?.["storage"];
 const isSmaller = (a: string, b: string): boolean =>
   compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
-const keyOf = ({ driver, handle }: Pick<CsiVolumeSpec, "driver" | "handle">): string =>
+const getVolumeKey = ({ driver, handle }: Pick<CsiVolumeSpec, "driver" | "handle">): string =>
   `${driver}^${handle}`;

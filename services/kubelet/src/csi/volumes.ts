@@ -144,7 +144,7 @@ export class CsiVolumes {
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
 
       const expand = (volumePath: string) =>
-        this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), {
+        this.expansion.expand(createExpander(driver, { ...at, volumePath }, use, sources), {
           pod,
           use,
           claim,
@@ -177,7 +177,7 @@ export class CsiVolumes {
       const common = { ...at, publishContext };
       if (staged) {
         await mkdir(stagingTargetPath, { recursive: true, mode: 0o750 });
-        const secrets = await secretsOf(use.stageSecret, sources);
+        const secrets = await fetchSecrets(use.stageSecret, sources);
         try {
           await driver.stage({ ...common, secrets, volumeContext: use.attributes });
         } catch (error) {
@@ -196,7 +196,7 @@ export class CsiVolumes {
       const podContext = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
       const volumeContext = { ...use.attributes, ...podContext, ...(inSecrets ? {} : tokens) };
       const secrets = {
-        ...(await secretsOf(use.publishSecret, sources)),
+        ...(await fetchSecrets(use.publishSecret, sources)),
         ...(inSecrets ? tokens : {}),
       };
 
@@ -445,7 +445,7 @@ function checkMode({ inline, driver }: CsiVolumeSpec, csiDriver: CSIDriver | und
 
 type ExpandTarget = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
 
-const expanderOf = (
+const createExpander = (
   driver: CsiDriver,
   target: ExpandTarget,
   use: CsiVolumeSpec,
@@ -456,12 +456,12 @@ const expanderOf = (
     driver.expand({
       ...target,
       capacityRange: { requiredBytes, limitBytes: 0 },
-      secrets: await secretsOf(use.expandSecret, sources),
+      secrets: await fetchSecrets(use.expandSecret, sources),
     }),
   isFinal,
 });
 
-async function secretsOf(
+async function fetchSecrets(
   ref: NamespacedName | undefined,
   { objects }: CsiSources,
 ): Promise<Record<string, string>> {
@@ -489,14 +489,14 @@ async function tokensFor(
   const tokens = await Promise.all(
     requests.map(async ({ audience, expirationSeconds }) => {
       const token = await sources.token(pod, audience || undefined, expirationSeconds ?? 3_600);
-      return [audience, { token, expirationTimestamp: expiryOf(token) }];
+      return [audience, { token, expirationTimestamp: parseExpiry(token) }];
     }),
   );
   return { "csi.storage.k8s.io/serviceAccount.tokens": JSON.stringify(Object.fromEntries(tokens)) };
 }
 
 /** Returns the expiration time from a token's claims. */
-function expiryOf(token: string): string {
+function parseExpiry(token: string): string {
   const { exp } = JSON.parse(
     Buffer.from(token.split(".")[1] ?? "", "base64url").toString() || "{}",
   ) as { exp?: number };

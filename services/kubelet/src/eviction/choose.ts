@@ -65,7 +65,7 @@ export function overLimit({
  * Returns how much more than its request a pod uses of a resource. Inodes and PIDs can't be
  * requested.
  */
-function excessOf(
+function computeExcess(
   resource: string,
   { pod, memory, disk, volumes, processes = 0 }: EvictionCandidate,
 ): number {
@@ -88,7 +88,7 @@ export function rank(
   usages: readonly EvictionCandidate[],
 ): EvictionCandidate[] {
   const { resource } = SIGNALS[threshold.signal];
-  const excess = (u: EvictionCandidate) => excessOf(resource, u);
+  const excess = (u: EvictionCandidate) => computeExcess(resource, u);
   const over = (u: EvictionCandidate) => (resource !== "pids" && excess(u) > 0 ? 0 : 1);
   const priority = (u: EvictionCandidate) => u.pod.spec?.priority ?? 0;
   // On a node whose cgroups don't count processes, memory usage is the best proxy.

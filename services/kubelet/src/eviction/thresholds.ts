@@ -44,14 +44,14 @@ export interface EvictionFlags {
 export function parseThresholds(flags: EvictionFlags): Threshold[] {
   const graces = new Map(
     Object.entries(flags.softGracePeriod).map(([name, text]) => [
-      signalOf(name),
-      durationOf(name, text),
+      parseSignal(name),
+      parseGracePeriod(name, text),
     ]),
   );
   const reclaims = new Map(
     Object.entries(flags.minimumReclaim).map(([name, text]) => [
-      signalOf(name),
-      amountOf(name, text),
+      parseSignal(name),
+      parseAmount(name, text),
     ]),
   );
 
@@ -63,8 +63,8 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
       );
     }
 
-    const signal = signalOf(name);
-    const least = amountOf(name, amount);
+    const signal = parseSignal(name);
+    const least = parseAmount(name, amount);
     // "0%" disables a threshold
     if (("fraction" in least ? least.fraction : least.value) === 0) return undefined;
     const reclaim = reclaims.get(signal);
@@ -85,12 +85,12 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
   ].filter((threshold) => threshold !== undefined);
 }
 
-function signalOf(name: string): Signal {
+function parseSignal(name: string): Signal {
   if (name in SIGNALS) return name as Signal;
   throw new Error(`unsupported eviction signal ${name}`);
 }
 
-function durationOf(name: string, text: string): number {
+function parseGracePeriod(name: string, text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined || ms < 0) {
     throw new Error(`invalid eviction grace period specified for ${name}: ${text}`);
@@ -98,7 +98,7 @@ function durationOf(name: string, text: string): number {
   return ms;
 }
 
-function amountOf(name: string, text: string): Amount {
+function parseAmount(name: string, text: string): Amount {
   const fraction = /^(\d+(?:\.\d+)?)%$/.exec(text);
   if (fraction) return { fraction: Number(fraction[1]) / 100 };
   try {

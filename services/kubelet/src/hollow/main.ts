@@ -69,7 +69,7 @@ const FLAGS = {
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-const poolOf = (flags: Flags<typeof FLAGS>): HollowPool => ({
+const buildPool = (flags: Flags<typeof FLAGS>): HollowPool => ({
   name: flags.pool,
   count: flags.count,
   capacity: {
@@ -107,7 +107,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   if (!kubeconfig) throw new Error("--kubeconfig is required");
   const config = loadKubeconfig(kubeconfig, readFile);
 
-  const pool = poolOf(flags);
+  const pool = buildPool(flags);
   validatePools([pool]);
 
   const client = createClient({ ...deps, readFile }, config);

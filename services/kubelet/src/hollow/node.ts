@@ -102,7 +102,7 @@ export class HollowNode {
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
     const recorder = this.deps.events === "all" ? all : onlyWarnings(all);
     const host = hollowHost(name, pool.capacity, runtime);
-    const config = { ...configOf(this.spec, server), leaseDurationSeconds };
+    const config = { ...buildKubeletConfig(this.spec, server), leaseDurationSeconds };
     const kubelet = new Kubelet(
       { clock, random, log, host, recorder, runtime, api: { client, informers } },
       config,
@@ -193,7 +193,7 @@ const onlyWarnings = (recorder: EventRecorder): EventRecorder => ({
   flush: recorder.flush,
 });
 
-function configOf(
+function buildKubeletConfig(
   { name, pool, zone, podCIDR }: HollowNodeSpec,
   server: HollowNodeDeps["server"],
 ): KubeletConfig {

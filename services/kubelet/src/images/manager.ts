@@ -33,7 +33,7 @@ interface Pulled {
 }
 
 /** Returns an image's full name without tag and digest. */
-function repositoryOf(image: string): string {
+function getRepository(image: string): string {
   const { registry = "", repository = image } = parseImageReference(image) ?? {};
   return registry ? `${registry}/${repository}` : repository;
 }
@@ -79,7 +79,7 @@ export class ImageManager {
     const policy = request.pullPolicy ?? defaultPullPolicy(name);
     const credentials = pullCredentials(image, request.secrets);
     const isUsable =
-      present !== undefined && this.records.mayUse(present.id, repositoryOf(image), credentials);
+      present !== undefined && this.records.mayUse(present.id, getRepository(image), credentials);
 
     if (policy === "Never" && !isUsable) {
       const message = `Container image "${name}" is not present with pull policy of Never`;
@@ -147,7 +147,7 @@ export class ImageManager {
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),
       (error) => void this.deps.log.warn("could not list images", { error: formatError(error) }),
     );
-    this.records.pulled(found.id, repositoryOf(image), pulled.auth, present);
+    this.records.pulled(found.id, getRepository(image), pulled.auth, present);
 
     request.emit(
       "Normal",

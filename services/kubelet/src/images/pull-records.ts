@@ -25,7 +25,7 @@ export interface VerificationSettings {
  */
 type Access = Record<string, string[] | "everyone">;
 
-const hashOf = (auth: AuthConfig): string =>
+const hashCredentials = (auth: AuthConfig): string =>
   createHash("sha256").update(JSON.stringify(auth)).digest("hex");
 
 /**
@@ -52,7 +52,9 @@ export class PullRecords {
     const access = this.images.get(id);
     if (!this.verifies(repository, access !== undefined)) return true;
     const known = access?.[repository];
-    return known === "everyone" || credentials.some((auth) => known?.includes(hashOf(auth)));
+    return (
+      known === "everyone" || credentials.some((auth) => known?.includes(hashCredentials(auth)))
+    );
   }
 
   /**
@@ -74,7 +76,7 @@ export class PullRecords {
     if (!auth) {
       access[repository] = "everyone";
     } else if (known !== "everyone") {
-      access[repository] = [...new Set([...known, hashOf(auth)])];
+      access[repository] = [...new Set([...known, hashCredentials(auth)])];
     }
     this.images.set(id, access);
     this.file.save(Object.fromEntries(this.images));

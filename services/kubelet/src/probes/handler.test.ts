@@ -10,7 +10,7 @@ import { createProbeClient } from "./client.ts";
 import { runProbe } from "./handler.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
-async function portOf(t: TestContext, server: Server): Promise<number> {
+async function listenOnFreePort(t: TestContext, server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   return (server.address() as AddressInfo).port;
@@ -58,7 +58,7 @@ test("a gRPC probe checks the health of its service", async (t) => {
     });
   });
 
-  const port = await portOf(t, server);
+  const port = await listenOnFreePort(t, server);
   assert.equal(await probe({ grpc: { port } }), "ok");
   assert.equal(await probe({ grpc: { port, service: "shop" } }), "ok");
   assert.equal(
@@ -71,7 +71,7 @@ test("an HTTP probe that is redirected to another host succeeds with a warning",
   const server = createHttpServer((_, response) =>
     response.writeHead(302, { location: "http://elsewhere.example/" }).end("moved"),
   );
-  const spec = { httpGet: { port: await portOf(t, server) } };
+  const spec = { httpGet: { port: await listenOnFreePort(t, server) } };
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
   const result = await runProbe(createProbeClient({} as Runtime), spec, target, 60_000);
   assert.deepEqual(result, {
@@ -82,7 +82,7 @@ test("an HTTP probe that is redirected to another host succeeds with a warning",
 });
 
 test("a TCP probe only needs a connection, and finds a port by its name", async (t) => {
-  const port = await portOf(t, createTcpServer());
+  const port = await listenOnFreePort(t, createTcpServer());
   const ports = [{ name: "sql", containerPort: port }];
   assert.equal(await probe({ tcpSocket: { port } }), "ok");
   assert.equal(await probe({ tcpSocket: { port: "sql" } }, { ports }), "ok");

@@ -55,7 +55,7 @@ export function httpTarget(
     host: action.host || podIP,
     port,
     path: path.startsWith("/") ? path : `/${path}`,
-    ...headersOf(action, sender),
+    ...buildHeaders(action, sender),
   };
 }
 
@@ -63,7 +63,7 @@ export function httpTarget(
  * Returns the request headers of an HTTP action. The action's headers replace the defaults, however
  * they are spelled. An empty Accept or User-Agent means that none is sent.
  */
-function headersOf(
+function buildHeaders(
   { httpHeaders = [] }: HttpGet,
   sender: Sender,
 ): Pick<HttpTarget, "headers" | "repeated"> {

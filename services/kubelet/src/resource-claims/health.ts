@@ -42,7 +42,7 @@ export class DeviceHealth {
         message.length > MAX_MESSAGE_CHARACTERS
           ? `${message.slice(0, MAX_MESSAGE_CHARACTERS - 3)}...`
           : message;
-      now.set(keyOf(device?.poolName ?? "", device?.deviceName ?? ""), {
+      now.set(getDeviceKey(device?.poolName ?? "", device?.deviceName ?? ""), {
         health: NAMES[health] ?? "Unknown",
         ...(text ? { message: text } : {}),
         untilMs: this.clock.monotonic() + timeoutMs,
@@ -62,11 +62,11 @@ export class DeviceHealth {
 
   /** Returns the last report for a device, or "Unknown" if there is none or it has expired. */
   of(driver: string, pool: string, device: string): Health {
-    const report = this.reports.get(driver)?.get(keyOf(pool, device));
+    const report = this.reports.get(driver)?.get(getDeviceKey(pool, device));
     if (!report || report.untilMs < this.clock.monotonic()) return { health: "Unknown" };
     const { untilMs: _, ...health } = report;
     return health;
   }
 }
 
-const keyOf = (pool: string, device: string): string => `${pool}/${device}`;
+const getDeviceKey = (pool: string, device: string): string => `${pool}/${device}`;

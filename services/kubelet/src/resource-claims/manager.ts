@@ -133,7 +133,7 @@ export class DraManager {
   async devicesOf(pod: Pod, container: Container): Promise<string[]> {
     if (claimNames(pod).size === 0) return [];
     const claims = await this.mutex.runExclusive(() => this.prepareAll(pod));
-    const devices = usesOf(pod, container).flatMap(({ name, gets }) =>
+    const devices = listClaimUses(pod, container).flatMap(({ name, gets }) =>
       Object.values(claims.get(name)?.devices ?? {}).flatMap((list) => (list ?? []).filter(gets)),
     );
     return [...new Set(devices.flatMap((device) => device.cdiDeviceIds))];
@@ -146,7 +146,7 @@ export class DraManager {
   ): { claim: Claim; devices: (Device & { driver: string })[] }[] {
     const names = claimNames(pod);
     const assigned = [];
-    for (const { name, gets } of usesOf(pod, container)) {
+    for (const { name, gets } of listClaimUses(pod, container)) {
       const claim = this.known(pod, names.get(name));
       if (!claim) continue;
       const matching = ([driver, devices = []]: [string, Device[] | undefined]) =>
@@ -190,7 +190,7 @@ export class DraManager {
       }
       const last = matching.filter(({ pods }) => pods.includes(pod));
       for (const [name, claims] of byDriver(last)) {
-        const replies = await this.driver(name).unprepare(claims.map(idOf));
+        const replies = await this.driver(name).unprepare(claims.map(pickClaimIdentity));
         for (const claim of claims) check("NodeUnprepareResources", claim, replies[claim.uid]);
       }
       for (const { uid } of last) this.claims.delete(uid);
@@ -207,7 +207,7 @@ export class DraManager {
     );
     if (missing.length === 0) return found;
     for (const [name, claims] of byDriver(missing)) {
-      const replies = await this.driver(name).prepare(claims.map(idOf));
+      const replies = await this.driver(name).prepare(claims.map(pickClaimIdentity));
       for (const claim of claims) {
         claim.devices[name] = check("NodePrepareResources", claim, replies[claim.uid]).devices;
       }
@@ -290,7 +290,10 @@ function claimNames({ spec, status }: Pod): Map<string, string> {
 }
 
 /** Returns the names of a container's claims, and which of their devices it gets. */
-function usesOf(pod: Pod, container: Container): { name: string; gets(device: Device): boolean }[] {
+function listClaimUses(
+  pod: Pod,
+  container: Container,
+): { name: string; gets(device: Device): boolean }[] {
   const use = (name: string, requests: (string | undefined)[]) => ({
     name,
     gets: (device: Device) => requests.some((request) => belongsTo(device, request)),
@@ -305,7 +308,7 @@ function usesOf(pod: Pod, container: Container): { name: string; gets(device: De
   return extended.length > 0 ? [...named, use(EXTENDED, extended)] : named;
 }
 
-const idOf = ({ namespace, uid, name }: Claim): Claim => ({ namespace, uid, name });
+const pickClaimIdentity = ({ namespace, uid, name }: Claim): Claim => ({ namespace, uid, name });
 
 function newClaim({ metadata, status }: Stored<ResourceClaim>): ClaimInfo {
   const drivers = new Set((status?.allocation?.devices?.results ?? []).map(({ driver }) => driver));

@@ -103,7 +103,7 @@ function createDispatcher(
   return async (request, connection) => {
     const closed = new AbortController();
     const startedMs = clock.monotonic();
-    const { pathname: path, searchParams: query } = urlOf(request);
+    const { pathname: path, searchParams: query } = parseRequestUrl(request);
     connection.on("close", () => closed.abort());
     await admit(request, path);
     connections.markAuthenticated(request.socket);
@@ -158,7 +158,7 @@ async function serveUpgrade(
   }
 }
 
-function urlOf({ url = "/" }: IncomingMessage): URL {
+function parseRequestUrl({ url = "/" }: IncomingMessage): URL {
   const parsed = URL.parse(url, "https://kubelet");
   if (parsed) return parsed;
   throw new HttpError(400, "malformed request target");

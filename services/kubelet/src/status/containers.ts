@@ -70,14 +70,22 @@ export function containerStatuses(
     const waiting: State = {
       waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" },
     };
-    const status = statusOf(pod, container, instances, effectiveInput, before, waiting, list);
+    const status = buildContainerStatus(
+      pod,
+      container,
+      instances,
+      effectiveInput,
+      before,
+      waiting,
+      list,
+    );
     // The field "started" reports the startup probe, which ephemeral containers can't have.
     if (list === "ephemeral") delete status.started;
     return status;
   });
 }
 
-function statusOf(
+function buildContainerStatus(
   pod: Pod,
   container: Container,
   instances: ObservedContainer[],
@@ -96,7 +104,7 @@ function statusOf(
     image: container.image ?? "",
     imageID: "",
     started: false,
-    ...mountsOf(container, current),
+    ...buildMountStatus(container, current),
   };
 
   if (!current) {
@@ -112,17 +120,17 @@ function statusOf(
   }
 
   Object.assign(status, {
-    state: stateOf(pod, container, current, input),
+    state: buildContainerState(pod, container, current, input),
     image: current.image || container.image,
     imageID: current.imageRef,
     containerID: `${input.runtimeName}://${current.id}`,
     restartCount: Math.max(current.restartCount, before?.restartCount ?? 0),
-    ...(list === "ephemeral" ? {} : resourcesOf(container, current, input)),
-    ...devicesOf(input.devices(container)),
+    ...(list === "ephemeral" ? {} : buildResourceStatus(container, current, input)),
+    ...buildDeviceStatus(input.devices(container)),
     ...(current.user ? { user: { linux: current.user } } : {}),
   });
   if (older) {
-    status.lastState = { terminated: terminatedOf(container, older, input) };
+    status.lastState = { terminated: buildTerminatedState(container, older, input) };
   } else if (before?.lastState?.terminated) {
     status.lastState = before.lastState;
   }
@@ -152,7 +160,7 @@ function statusOf(
  * Returns the status of the container's volume mounts, including whether read-only ones are
  * recursive (KEP-3857).
  */
-function mountsOf(
+function buildMountStatus(
   { volumeMounts = [] }: Container,
   current: ObservedContainer | undefined,
 ): Partial<ContainerStatus> {
@@ -167,12 +175,12 @@ function mountsOf(
   return { volumeMounts: statuses };
 }
 
-const devicesOf = (
+const buildDeviceStatus = (
   devices: ContainerStatus["allocatedResourcesStatus"] = [],
 ): Partial<ContainerStatus> => (devices.length > 0 ? { allocatedResourcesStatus: devices } : {});
 
 /** Returns a container's allocated resources, and its actual resources while it runs (KEP-1287). */
-function resourcesOf(
+function buildResourceStatus(
   { resources = {} }: Container,
   { id, state }: ObservedContainer,
   input: ContainerStatusInput,
@@ -237,18 +245,20 @@ function withoutRecord(
   return { ...before, ready: false, started: false, state: { terminated } };
 }
 
-function stateOf(
+function buildContainerState(
   _pod: Pod,
   container: Container,
   current: ObservedContainer,
   input: ContainerStatusInput,
 ): State {
   if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAtMs) } };
-  if (current.state === "exited") return { terminated: terminatedOf(container, current, input) };
+  if (current.state === "exited") {
+    return { terminated: buildTerminatedState(container, current, input) };
+  }
   return { waiting: { reason: "ContainerCreating" } };
 }
 
-function terminatedOf(
+function buildTerminatedState(
   container: Container,
   c: ObservedContainer,
   input: ContainerStatusInput,

@@ -5,7 +5,7 @@ import { emptyObservation } from "../cri/observed.ts";
 import type { Pod } from "../pods/pod.ts";
 import { generatePodStatus, type StatusInput } from "./generate.ts";
 
-function statusOf(
+function generateStatus(
   pod: Pod,
   previous: PodStatus = {},
   failure?: { reason: string; message: string },
@@ -29,8 +29,10 @@ test("a pod's limits are the sums over its containers, and only reflect a resize
       initContainers,
       containers: [{ name: "c", resources: { limits: { ...main } } }],
     };
-    return statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }, previous)
-      .resources?.limits;
+    return generateStatus(
+      { metadata: { name: "p", namespace: "default", uid: "u" }, spec },
+      previous,
+    ).resources?.limits;
   };
   const running = { phase: "Running", resources: { limits: { cpu: "200m" } } };
   assert.deepEqual(limitsOf("200m", {}), { cpu: "200m" });
@@ -41,7 +43,7 @@ test("a pod's limits are the sums over its containers, and only reflect a resize
 test("a deleted pod no longer reports why a container couldn't be started", () => {
   const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
   const reasonWith = (extra: { deletionTimestamp?: string }) =>
-    statusOf(
+    generateStatus(
       { metadata: { name: "p", namespace: "default", uid: "u", ...extra }, spec },
       {},
       { reason: "ErrImageNeverPull", message: "" },
@@ -59,7 +61,7 @@ test("an ephemeral container of a pod with init containers waits with the same r
     ephemeralContainers: [{ name: "debug" }],
   };
   assert.deepEqual(
-    statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec })
+    generateStatus({ metadata: { name: "p", namespace: "default", uid: "u" }, spec })
       .ephemeralContainerStatuses![0]!.state,
     {
       waiting: { reason: "PodInitializing" },

@@ -73,7 +73,7 @@ export async function resolveVolume(
   checkMode(pod, name, persistent);
 
   const block = persistent.spec?.volumeMode === "Block";
-  const backing = { name, ...sourceOf(persistent) } as Volume;
+  const backing = { name, ...getVolumeSource(persistent) } as Volume;
   return {
     volume: backing,
     persistent,
@@ -109,7 +109,7 @@ function checkMode(pod: Pod, volume: string, { spec }: PersistentVolume): void {
 }
 
 /** Returns the field that describes where the volume is, such as `nfs` or `csi`. */
-function sourceOf({ spec }: PersistentVolume): object {
+function getVolumeSource({ spec }: PersistentVolume): object {
   const {
     accessModes: _1,
     capacity: _2,

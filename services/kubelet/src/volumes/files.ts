@@ -85,7 +85,7 @@ async function addProjection(
   if (source.serviceAccountToken) {
     const { audience, expirationSeconds = 3600, path } = source.serviceAccountToken;
     // Only the pod's user and group may read its token, if they are known.
-    const uid = userOf(pod);
+    const uid = findCommonUser(pod);
     const isPrivate = uid !== undefined || pod.spec?.securityContext?.fsGroup !== undefined;
     add(
       files,
@@ -101,7 +101,7 @@ async function addProjection(
  * Returns the user as whom all containers of the pod run, or undefined if they differ or the images
  * decide it.
  */
-function userOf(pod: Pod): number | undefined {
+function findCommonUser(pod: Pod): number | undefined {
   const containers = [...initContainers(pod), ...mainContainers(pod), ...ephemeralContainers(pod)];
   const users = new Set(
     containers.map(

@@ -31,7 +31,7 @@ export interface ImageBackedVolume {
   mountOptions: readonly string[];
 }
 
-const imageOf = ({ directory }: ImageBackedVolume): string => join(directory, VOLUME_IMAGE);
+const getImagePath = ({ directory }: ImageBackedVolume): string => join(directory, VOLUME_IMAGE);
 
 /**
  * Mounts the volume for a pod, and creates it first if it is new. Idempotent.
@@ -42,7 +42,7 @@ export function mountImageBacked(
   volume: ImageBackedVolume,
   target: string,
 ): Promise<void> {
-  const image = imageOf(volume);
+  const image = getImagePath(volume);
   return imageMutex.runExclusive(async () => {
     if (countMountsAt(target) > 0) return;
     if (!existsSync(image)) {
@@ -68,7 +68,7 @@ async function format(exec: Exec, file: string): Promise<void> {
  *   no pod uses it
  */
 export function expandImageBacked(exec: Exec, volume: ImageBackedVolume): Promise<void> {
-  const image = imageOf(volume);
+  const image = getImagePath(volume);
   return imageMutex.runExclusive(async () => {
     if (!existsSync(image)) return;
     if (!canResizeOnline() && (await findLoopDevice(exec, image))) {

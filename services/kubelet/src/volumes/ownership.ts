@@ -5,7 +5,7 @@ const SETGID = 0o2000;
 const RW_MASK = 0o660;
 const EXEC_MASK = 0o110;
 
-const maskOf = ({ isDirectory }: { isDirectory: boolean }): number =>
+const getPermissionMask = ({ isDirectory }: { isDirectory: boolean }): number =>
   RW_MASK | (isDirectory ? SETGID | EXEC_MASK : 0);
 
 /**
@@ -19,7 +19,7 @@ export async function setOwnership(
   policy: string | undefined,
 ): Promise<void> {
   const root = await lstat(path);
-  const mask = maskOf({ isDirectory: true });
+  const mask = getPermissionMask({ isDirectory: true });
   if (policy === "OnRootMismatch" && root.gid === gid && (root.mode & mask) === mask) return;
   await chownRecursive(path, gid);
 }
@@ -37,7 +37,8 @@ async function chownRecursive(path: string, gid: number): Promise<void> {
   // Some files can't be changed, such as snapshots or those on a server with root squashing. The
   // pod still starts.
   await lchown(path, found.uid, gid).catch(() => {});
-  await chmod(path, (found.mode & 0o7777) | maskOf({ isDirectory: found.isDirectory() })).catch(
-    () => {},
-  );
+  await chmod(
+    path,
+    (found.mode & 0o7777) | getPermissionMask({ isDirectory: found.isDirectory() }),
+  ).catch(() => {});
 }

@@ -14,7 +14,7 @@ before(async () => {
 });
 after(() => h.stop());
 
-const statusOf = (name: string) => h.pod(name)?.status?.containerStatuses?.[0];
+const getContainerStatus = (name: string) => h.pod(name)?.status?.containerStatuses?.[0];
 
 test("a container that fails its liveness probe is restarted twice before it has to wait", async () => {
   h.runtime.execCode = () => 1;
@@ -28,9 +28,9 @@ test("a container that fails its liveness probe is restarted twice before it has
   await h.api.create(Pods, makePod("dead", { containers: [container] } as never));
   await eventually(
     "the back-off",
-    () => statusOf("dead")?.state?.waiting?.reason === "CrashLoopBackOff",
+    () => getContainerStatus("dead")?.state?.waiting?.reason === "CrashLoopBackOff",
   );
-  assert.equal(statusOf("dead")!.restartCount, 2);
+  assert.equal(getContainerStatus("dead")!.restartCount, 2);
 });
 
 test("a container whose new image is missing doesn't begin with a backoff", async () => {
@@ -40,7 +40,7 @@ test("a container whose new image is missing doesn't begin with a backoff", asyn
       containers: [{ name: "changed", image: "app:v1", imagePullPolicy: "Never" }],
     }),
   );
-  await eventually("the start", () => statusOf("changed")?.state?.running);
+  await eventually("the start", () => getContainerStatus("changed")?.state?.running);
   const body = [{ op: "replace", path: "/spec/containers/0/image", value: "missing:v9" }];
   await h.api.patch(Pods, "changed", { type: "json", body }, { namespace: "default" });
   const attempts = () =>
@@ -50,7 +50,7 @@ test("a container whose new image is missing doesn't begin with a backoff", asyn
     h.events("BackOff").filter(({ involvedObject }) => involvedObject.name === "changed"),
     [],
   );
-  assert.equal(statusOf("changed")!.state?.waiting?.reason, "ErrImageNeverPull");
+  assert.equal(getContainerStatus("changed")!.state?.waiting?.reason, "ErrImageNeverPull");
 });
 
 test("a resize resets a container's backoff", async () => {
@@ -62,7 +62,9 @@ test("a resize resets a container's backoff", async () => {
   for (const restarts of [0, 1]) {
     await eventually(
       "the start",
-      () => statusOf("hungry")?.state?.running && statusOf("hungry")!.restartCount === restarts,
+      () =>
+        getContainerStatus("hungry")?.state?.running &&
+        getContainerStatus("hungry")!.restartCount === restarts,
     );
     h.runtime.exit(h.runtime.byName("hungry")!.id, 137);
   }
@@ -79,7 +81,7 @@ test("a resize resets a container's backoff", async () => {
   );
   const second = await eventually(
     "the restart",
-    () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"),
+    () => getContainerStatus("hungry")!.restartCount === 2 && getContainerStatus("hungry"),
   );
 
   const waitedMs =

@@ -43,7 +43,7 @@ function publisher(spec: object, name: string) {
     return publish(deps as never, pod, observed, syncState, end);
   };
 }
-const conditionOf = ({ conditions }: PodStatus, type: string) =>
+const getCondition = ({ conditions }: PodStatus, type: string) =>
   conditions!.find((c) => c.type === type)!;
 
 test("the main containers still wait if the init container of a stopped pod exits with 0", async () => {
@@ -66,7 +66,7 @@ test("a pod stays initialized if its sidecar exits before the main containers ha
     "s",
   );
   await publishStatus();
-  assert.equal(conditionOf(await publishStatus(1), "Initialized").status, "True");
+  assert.equal(getCondition(await publishStatus(1), "Initialized").status, "True");
 });
 
 test("the condition AllContainersRestarting has a reason while it is true", async () => {
@@ -77,7 +77,7 @@ test("the condition AllContainersRestarting has a reason while it is true", asyn
     { containers: [{ name: "a", restartPolicy: "Never", restartPolicyRules }] },
     "a",
   );
-  const { status, reason } = conditionOf(await publishStatus(88), "AllContainersRestarting");
+  const { status, reason } = getCondition(await publishStatus(88), "AllContainersRestarting");
   assert.deepEqual([status, reason], ["True", "RestartAllContainersStarted"]);
 });
 

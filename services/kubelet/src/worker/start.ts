@@ -261,7 +261,7 @@ async function buildConfig(
     image,
     imageRef: image.id || container.image!,
     restartCount,
-    targetId: targetOf(container, observed),
+    targetId: findTargetContainerId(container, observed),
     seccompRoot: join(deps.rootDirectory, "seccomp"),
     defaultSeccomp: deps.seccompDefault ? { type: "RuntimeDefault" } : undefined,
     users: context.sandbox.linux?.securityContext?.namespaceOptions?.usernsOptions,
@@ -279,7 +279,7 @@ async function buildConfig(
  * Returns the ID of the container whose processes an ephemeral container sees, or "".
  * @throws StartError if that container doesn't run
  */
-function targetOf(container: EphemeralContainer, observed: ObservedPod): string {
+function findTargetContainerId(container: EphemeralContainer, observed: ObservedPod): string {
   const name = container.targetContainerName;
   if (!name) return "";
   const target = latest(observed, name);

@@ -156,7 +156,7 @@ async function executeActions(
     actions.kind === "recreate" ? actions.attempt : (observed.sandboxes[0]?.attempt ?? 0);
 
   const hostname = sandboxHostname(deps, pod);
-  const runtimeHandler = await runtimeHandlerOf(deps, pod);
+  const runtimeHandler = await resolveRuntimeHandler(deps, pod);
   if (pod.spec?.hostUsers === false && !deps.node.hasFeature(runtimeHandler, "userNamespaces")) {
     throw noUserNamespaces(deps, runtimeHandler);
   }
@@ -307,7 +307,7 @@ async function createSandbox(
   }
 }
 
-async function runtimeHandlerOf(
+async function resolveRuntimeHandler(
   deps: Pick<WorkerDeps, "api" | "defaultRuntimeHandler" | "staticPodRuntimeHandler">,
   pod: Pod,
 ): Promise<string> {

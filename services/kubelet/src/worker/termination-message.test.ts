@@ -18,7 +18,7 @@ const docker = (line: string) =>
   `${JSON.stringify({ log: `${line}\n`, stream: "stdout", time: TIME })}\n`;
 const cri = (line: string) => `${TIME} stdout F ${line}\n`;
 
-async function messageOf(
+async function readMessage(
   file: string,
   log: string,
   exitCode = 1,
@@ -44,28 +44,31 @@ async function messageOf(
 }
 
 test("the message is the tail of the file, even if there is a log", async () => {
-  assert.equal(await messageOf("done", cri("noise")), "done");
-  assert.equal(await messageOf(`${"x".repeat(5000)}end`, ""), `${"x".repeat(4093)}end`);
+  assert.equal(await readMessage("done", cri("noise")), "done");
+  assert.equal(await readMessage(`${"x".repeat(5000)}end`, ""), `${"x".repeat(4093)}end`);
 });
 
 test("the log in either format explains the failure of a container that has left no message", async () => {
   for (const format of [docker, cri]) {
-    assert.equal(await messageOf("", format("first") + format("why")), "first\nwhy\n");
+    assert.equal(await readMessage("", format("first") + format("why")), "first\nwhy\n");
   }
-  assert.equal(await messageOf("", cri("why"), 0), "");
-  assert.equal(await messageOf("", cri("why"), 1, "File"), "");
+  assert.equal(await readMessage("", cri("why"), 0), "");
+  assert.equal(await readMessage("", cri("why"), 1, "File"), "");
 });
 
 test("the message contains at most 80 lines and 2048 bytes of the log", async () => {
   const lines = Array.from({ length: 100 }, (_, i) => `line ${i}`);
-  assert.equal(await messageOf("", lines.map(docker).join("")), `${lines.slice(20).join("\n")}\n`);
   assert.equal(
-    (await messageOf("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length,
+    await readMessage("", lines.map(docker).join("")),
+    `${lines.slice(20).join("\n")}\n`,
+  );
+  assert.equal(
+    (await readMessage("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length,
     2048,
   );
 });
 
 test("all containers of a pod together have 12 KiB for their messages", async () => {
-  assert.equal((await messageOf("x".repeat(5000), "", 0, "File", 2)).length, 4096);
-  assert.equal((await messageOf("x".repeat(5000), "", 0, "File", 11)).length, 1024);
+  assert.equal((await readMessage("x".repeat(5000), "", 0, "File", 2)).length, 4096);
+  assert.equal((await readMessage("x".repeat(5000), "", 0, "File", 11)).length, 1024);
 });

@@ -227,7 +227,7 @@ class Search {
         ),
       );
       const results = taken.map((one) => this.resultOf(one));
-      const config = configOf(claim, taken);
+      const config = collectDriverConfig(claim, taken);
       return {
         devices: { results, ...(config.length > 0 ? { config } : {}) },
         ...(nodeSelector ? { nodeSelector } : {}),
@@ -259,7 +259,7 @@ class Search {
  * Collects the configuration for the drivers: first that of the classes, each once, and then the
  * claim's own, which takes precedence.
  */
-function configOf(claim: ResourceClaim, taken: readonly Taken[]) {
+function collectDriverConfig(claim: ResourceClaim, taken: readonly Taken[]) {
   const used = new Map(taken.map(({ option }) => [option.fullName, option]));
   const classes = new Map(
     [...used.values()].map(({ deviceClass }) => [deviceClass.metadata.name, deviceClass]),

@@ -29,12 +29,12 @@ export function allows(
   if (!appliesTo(next)) return true;
   const name = matchAttribute ?? distinctAttribute;
   assert(name !== undefined, "validation requires matchAttribute or distinctAttribute");
-  const value = attributeOf(next.pooled, name);
+  const value = getAttributeKey(next.pooled, name);
   if (value === undefined) return false;
   return chosen
     .filter(appliesTo)
     .every(
-      ({ pooled }) => (attributeOf(pooled, name) === value) === (matchAttribute !== undefined),
+      ({ pooled }) => (getAttributeKey(pooled, name) === value) === (matchAttribute !== undefined),
     );
 }
 
@@ -42,7 +42,7 @@ export function allows(
  * Returns a text that is equal for equal values. A name without a domain belongs to the domain of
  * the driver.
  */
-function attributeOf({ driver, device }: PooledDevice, name: string): string | undefined {
+function getAttributeKey({ driver, device }: PooledDevice, name: string): string | undefined {
   const attributes = device.attributes ?? {};
   const short = name.startsWith(`${driver}/`) ? name.slice(driver.length + 1) : name;
   const value = attributes[name] ?? attributes[short];

@@ -117,7 +117,7 @@ interface ContainerNeed {
 export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceClass>): DeviceNeeds {
   const needs: DeviceNeeds = { requests: [], mappings: [] };
   for (const resource of [...classes.keys()].sort()) {
-    const containerNeeds = containerNeedsOf(spec, resource);
+    const containerNeeds = listContainerNeeds(spec, resource);
 
     const requestOf = ({ container, index }: ContainerNeed, count: number): Request => {
       const position = Object.keys(container.resources?.requests ?? {})
@@ -174,7 +174,7 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
   return needs;
 }
 
-function containerNeedsOf(
+function listContainerNeeds(
   { initContainers = [], containers }: PodSpec,
   resource: string,
 ): ContainerNeed[] {

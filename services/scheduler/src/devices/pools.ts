@@ -58,11 +58,11 @@ export function collectPools(slices: readonly ResourceSlice[]): Pool[] {
     a.driver === b.driver ? a.name < b.name : a.driver < b.driver;
   return [...groups.values()]
     .filter((group) => isNonEmpty(group))
-    .map(poolOf)
+    .map(buildPool)
     .sort((a, b) => (isBefore(a, b) ? -1 : 1));
 }
 
-function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
+function buildPool(slices: NonEmpty<ResourceSlice>): Pool {
   const { driver, pool } = slices[0].spec;
   const devices = slices.flatMap(({ spec }) =>
     (spec.devices ?? []).map((device): PooledDevice => {

@@ -81,7 +81,7 @@ export function createExtender(
     extender.filter = async (pod, nodes) => {
       const result = (await post(filterVerb, args(pod, nodes))) as FilterResult;
       if (result.Error) throw new Error(result.Error);
-      return rejectionsOf(nodes, result);
+      return collectRejections(nodes, result);
     };
   }
 
@@ -114,7 +114,7 @@ export function createExtender(
         NodeNameToMetaVictims?: Record<string, MetaVictims> | null;
       };
       return Object.entries(NodeNameToMetaVictims ?? {}).map(([name, chosen]) =>
-        preemptionOf(name, chosen, candidates),
+        toPreemption(name, chosen, candidates),
       );
     };
   }
@@ -133,7 +133,7 @@ export function createExtender(
  * Converts an extender's response, which identifies pods only by uid.
  * @throws Error if it names an unknown node or pod
  */
-function preemptionOf(
+function toPreemption(
   name: string,
   { Pods, NumPDBViolations }: MetaVictims,
   candidates: readonly Preemption[],
@@ -155,7 +155,10 @@ function preemptionOf(
   return { node, victims, violations: NumPDBViolations ?? 0 };
 }
 
-function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<string, Rejection> {
+function collectRejections(
+  nodes: readonly NodeInfo[],
+  result: FilterResult,
+): Map<string, Rejection> {
   const kept = new Set(
     result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name),
   );

@@ -6,7 +6,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
-import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
+import { combineReservations, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import { zip } from "@flotilla/base";
 import type { DeviceSnapshot } from "../devices/allocate.ts";
 import type { DraManager } from "../devices/dra-manager.ts";
@@ -52,7 +52,7 @@ class UnusableClaimError extends Error {}
  * Returns the pod's claims.
  * @throws UnusableClaimError if one of them is missing or can't be used
  */
-function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] {
+function resolveClaims(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] {
   const { namespace, uid } = pod.metadata;
   const claims: Stored<ResourceClaim>[] = [];
   for (const name of new Set(claimNames(pod).filter((name) => name !== undefined))) {
@@ -148,7 +148,7 @@ export const dynamicResources: Plugin = {
   begin({ pod, amounts, listers: { devices: dra } }) {
     let claims: Stored<ResourceClaim>[];
     try {
-      claims = claimsOf(pod, dra);
+      claims = resolveClaims(pod, dra);
     } catch (error) {
       if (error instanceof UnusableClaimError) return { preFilterRejection: error.message };
       throw error;
@@ -221,7 +221,7 @@ export const dynamicResources: Plugin = {
           ...(extendedReservation ? [extendedReservation] : []),
           dra.reserve(pod, node.name, allocated),
         ];
-        return allOf(reservations);
+        return combineReservations(reservations);
       },
     };
   },

@@ -82,7 +82,7 @@ type Curve = (usedPercent: number) => number;
 export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
   const { amounts } = cycle;
   const usageOn = usageLookup(cycle);
-  const curve = curveOf(strategy);
+  const curve = createCurve(strategy);
 
   // With a shape, upstream leaves resources that score 0 out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
@@ -134,7 +134,7 @@ function usageLookup({
 
 const isEstimated = (name: string): name is "cpu" | "memory" => name === "cpu" || name === "memory";
 
-function curveOf({ type, requestedToCapacityRatio }: ScoringStrategy): Curve {
+function createCurve({ type, requestedToCapacityRatio }: ScoringStrategy): Curve {
   switch (type) {
     case "LeastAllocated":
       return (used) => ((100 - used) * MAX_SCORE) / 100;

@@ -28,7 +28,7 @@ function nodeWith(pod?: Pod): NodeInfo {
   return node;
 }
 
-const cycleOf = (pod: Pod, node: NodeInfo): Cycle => ({
+const createCycle = (pod: Pod, node: NodeInfo): Cycle => ({
   pod,
   amounts: podAmounts(pod),
   snapshot: Snapshot.of([node]),
@@ -37,14 +37,17 @@ const cycleOf = (pod: Pod, node: NodeInfo): Cycle => ({
 
 test("the balance is scored by how much the pod improves it", () => {
   const score = (node: NodeInfo) =>
-    balancedAllocation.begin(cycleOf(podWith({ cpu: "1" }), node)).score!(node);
+    balancedAllocation.begin(createCycle(podWith({ cpu: "1" }), node)).score!(node);
   assert.deepEqual([score(nodeWith()), score(nodeWith(podWith({ memory: "4Gi" })))], [68, 81]);
 });
 
 test("MostAllocated counts a node as full if the assumed requests exceed what it has", () => {
   const node = nodeWith(podWith({ cpu: "4", memory: "4Gi" }));
   assert.equal(
-    createScorer({ ...LEAST_ALLOCATED, type: "MostAllocated" }, cycleOf(podWith({}), node))(node),
+    createScorer(
+      { ...LEAST_ALLOCATED, type: "MostAllocated" },
+      createCycle(podWith({}), node),
+    )(node),
     100,
   );
 });
@@ -52,7 +55,7 @@ test("MostAllocated counts a node as full if the assumed requests exceed what it
 test("a shape leaves resources that score 0 out of the mean", () => {
   const node = nodeWith();
   const shape = [50, 100].map((utilization, index) => ({ utilization, score: 10 * index }));
-  const cycle = cycleOf(podWith({ cpu: "3", memory: "1Gi" }), node);
+  const cycle = createCycle(podWith({ cpu: "3", memory: "1Gi" }), node);
   assert.equal(
     createScorer(
       { ...LEAST_ALLOCATED, type: "RequestedToCapacityRatio", requestedToCapacityRatio: { shape } },
@@ -65,7 +68,7 @@ test("a shape leaves resources that score 0 out of the mean", () => {
 test("an image counts for each container and each volume that uses it", () => {
   const node = nodeWith();
   const score = (spec: Partial<PodSpec>) =>
-    imageLocality.begin(cycleOf(podWith({}, spec), node)).score?.(node);
+    imageLocality.begin(createCycle(podWith({}, spec), node)).score?.(node);
   assert.equal(score({ volumes: [{ name: "v", image: { reference: "model" } }] }), 100);
   assert.equal(score({ containers: ["a", "b"].map((name) => ({ name, image: "model" })) }), 100);
 });
@@ -87,7 +90,7 @@ test("the preferences of running pods are only ignored for a pod that has none i
     hardPodAffinityWeight: 1,
     ignorePreferredTermsOfExistingPods: true,
   });
-  const score = (pod: Pod) => begin(cycleOf(pod, node)).score?.(node);
+  const score = (pod: Pod) => begin(createCycle(pod, node)).score?.(node);
   assert.deepEqual([score(podWith({})), score(withAffinity)], [undefined, 10]);
 });
 
@@ -106,7 +109,7 @@ test("only extended resources can be ignored", () => {
     ignoredResources,
   });
   const node = nodeWith();
-  const cycle = cycleOf(
+  const cycle = createCycle(
     podWith({ cpu: "5", "hugepages-2Mi": "2Mi", "example.com/toy": "1" }),
     node,
   );
@@ -132,7 +135,7 @@ test("only domains in which the pod could run add to the weight of a topology co
       labelSelector: { matchLabels: { app: "a" } },
     };
     const instance = podTopologySpread.begin({
-      ...cycleOf(podWith({}, { topologySpreadConstraints: [constraint] }), nodes[0]!),
+      ...createCycle(podWith({}, { topologySpreadConstraints: [constraint] }), nodes[0]!),
       snapshot: Snapshot.of(nodes),
     });
     const scoreAmong = (count: number) => {

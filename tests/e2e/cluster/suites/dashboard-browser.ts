@@ -30,12 +30,12 @@ async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<voi
     await browser.close();
   }
 }
-const textOf = async (page: Page, what: string) =>
+const readText = async (page: Page, what: string) =>
   (await page.locator(what).first().textContent()) ?? "";
 const shows = (page: Page, what: string, text: RegExp, limitMs?: number) =>
   eventually(
     `${what} shows ${text}`,
-    async () => assert.match(await textOf(page, what), text) ?? true,
+    async () => assert.match(await readText(page, what), text) ?? true,
     limitMs,
   );
 const LEADS = /^etcd leader: (cp\d)/;
@@ -66,7 +66,7 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
         return (
           leader !== undefined &&
-          (await textOf(page, "h1")).startsWith(`etcd leader: ${leader.node}.`)
+          (await readText(page, "h1")).startsWith(`etcd leader: ${leader.node}.`)
         );
       });
 
@@ -97,14 +97,14 @@ export function labInDashboard(cluster: DashboardCluster): void {
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
       assert.match(
-        await textOf(page, "[role=status][data-ok]"),
+        await readText(page, "[role=status][data-ok]"),
         /flotilla lab start leader-election/,
       ); // or why it didn't start
       await shows(page, ".current-step", /^Step 1 of 4: Find the leader/, PREPARED_MS);
       // The last line, since the terminal is only a few rows high.
       await typeCommand(/container-runtime@worker\d/);
       await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
-      const leader = LEADS.exec(await textOf(page, "h1"))![1]!;
+      const leader = LEADS.exec(await readText(page, "h1"))![1]!;
       await answer({ "On which node is the leader?": leader });
       await shows(page, ".current-step", /^Step 2 of 4/);
       await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });

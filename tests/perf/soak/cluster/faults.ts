@@ -81,13 +81,13 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
       ...packets,
       direction: pick(["to", "from", "both"]),
       ...component(["etcd"]),
-      target: membersOf("etcd"),
+      target: selectMembers("etcd"),
     }),
     network({
       ...packets,
       direction: "both",
       ...component(["kube-apiserver"]),
-      target: membersOf("etcd"),
+      target: selectMembers("etcd"),
     }),
     network({ ...packets, direction: "both", ...pod() }),
     nodeFault("power-off", all),
@@ -116,7 +116,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
   ];
 }
 
-const membersOf = (name: string) => ({
+const selectMembers = (name: string) => ({
   mode: "all",
   selector: { namespaces: ["kube-system"], labelSelectors: { component: name } },
 });

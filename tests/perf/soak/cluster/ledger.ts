@@ -64,7 +64,7 @@ export class LedgerClient {
     for (let i = 0; i < this.acknowledged.length; i += KEYS_AT_ONCE) {
       const numbers = this.acknowledged.slice(i, i + KEYS_AT_ONCE);
       const values = await Promise.all(
-        numbers.map((number) => this.redis.call("GET", keyOf(number))),
+        numbers.map((number) => this.redis.call("GET", getEntryKey(number))),
       );
       lost.push(...numbers.filter((number, n) => values[n] !== String(number)));
     }
@@ -74,7 +74,7 @@ export class LedgerClient {
   private async write(): Promise<void> {
     for (let number = 1; !this.stopped; number++) {
       try {
-        if ((await this.redis.call("SET", keyOf(number), number)) === "OK") {
+        if ((await this.redis.call("SET", getEntryKey(number), number)) === "OK") {
           this.acknowledged.push(number);
         }
       } catch {
@@ -85,4 +85,4 @@ export class LedgerClient {
   }
 }
 
-const keyOf = (number: number): string => `entry:${number}`;
+const getEntryKey = (number: number): string => `entry:${number}`;

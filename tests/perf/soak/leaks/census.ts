@@ -46,7 +46,7 @@ export async function sampleResources(
   const readings: Reading[] = [];
   const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
 
-  const heaps = await heapsOf(findProcesses(home), withCollections);
+  const heaps = await measureHeaps(findProcesses(home), withCollections);
   // Processes that have exited in the meantime, such as CLI commands, are skipped.
   const all = findProcesses(home).map((one) =>
     heaps.has(one.pid) ? one : { ...one, name: undefined },
@@ -83,10 +83,10 @@ export async function sampleResources(
     for (const [unit, count] of await kernelObjects(one.pid)) record(node, unit, count);
   }
   for (const [node, one] of byNamespace(all, "mounts")) {
-    record(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+    record(node, "mounts", countLines(`/proc/${one.pid}/mountinfo`));
   }
   record("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
-  for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
+  for (const [dir, { files, bytes }] of countFiles(home, dirs)) {
     record(dir, "files", files);
     // The images of the nodes' disks hold the files that are counted below nodes/.
     if (dir !== "disks") record(dir, "disk space", bytes);
@@ -104,7 +104,7 @@ const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("api
  * Queries all Node.js processes of the cluster, one at a time: a process is blocked meanwhile, and
  * for longer if several compete for the CPUs.
  */
-async function heapsOf(
+async function measureHeaps(
   all: readonly ClusterProcess[],
   withCollections: boolean,
 ): Promise<Map<number, HeapStats>> {
@@ -164,11 +164,11 @@ async function kernelObjects(pid: number): Promise<[Unit, number][]> {
     .map((line, i) => [COUNTS[i]![0], Number(line)]);
 }
 
-const linesOf = (file: string): number => readFileSync(file, "utf8").split("\n").length - 1;
+const countLines = (file: string): number => readFileSync(file, "utf8").split("\n").length - 1;
 
 /** Recursively counts the directories with this name prefix and their subdirectories. */
 const countDirs = (path: string, namePrefix: string): number =>
-  entriesOf(path)
+  listEntries(path)
     .filter((entry) => entry.isDirectory())
     .map(({ name }) =>
       name.startsWith(namePrefix)
@@ -180,7 +180,10 @@ const countDirs = (path: string, namePrefix: string): number =>
 /**
  * Counts the entries in the cluster's state directory and their disk usage, grouped by directory.
  */
-function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; bytes: number }> {
+function countFiles(
+  home: string,
+  dirs: Set<string>,
+): Map<string, { files: number; bytes: number }> {
   const counts = new Map<string, { files: number; bytes: number }>();
   const isFirst = dirs.size === 0;
   const walk = (dir: string, depth: number, above: string) => {
@@ -189,7 +192,7 @@ function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; 
     const owner = dirs.has(path) ? path : above;
     const count = counts.get(owner) ?? { files: 0, bytes: 0 };
     counts.set(owner, count);
-    for (const entry of entriesOf(dir)) {
+    for (const entry of listEntries(dir)) {
       count.files += 1;
       if (entry.isDirectory()) {
         walk(join(dir, entry.name), depth + 1, owner);
@@ -203,7 +206,7 @@ function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; 
   return counts;
 }
 
-function entriesOf(dir: string): Dirent[] {
+function listEntries(dir: string): Dirent[] {
   try {
     return readdirSync(dir, { withFileTypes: true });
   } catch {

@@ -13,7 +13,7 @@ const COMMANDS = [["true"], ["httpd", "-f", "-p", "80", "-h", "/www"]];
  * A pod with everything that incomplete cleanup could leak on its node: several volume types, a
  * token, and a probe.
  */
-const podOf = (name: string, i: number) => ({
+const buildPod = (name: string, i: number) => ({
   metadata: { name, labels: { soak: "container" } },
   spec: {
     restartPolicy: "Never",
@@ -52,7 +52,7 @@ export async function runContainers(
   const pods = `/api/v1/namespaces/${namespace}/pods`;
   const list = async (): Promise<any[]> =>
     (await send(api, "GET", `${pods}?labelSelector=soak%3Dcontainer`)).items;
-  for (let i = 0; i < count; i++) await send(api, "POST", pods, podOf(`${prefix}-${i}`, i));
+  for (let i = 0; i < count; i++) await send(api, "POST", pods, buildPod(`${prefix}-${i}`, i));
   const isDone = ({ status }: any) =>
     status.phase === "Succeeded" || status.containerStatuses?.[0]?.ready === true;
   const started = async () => {

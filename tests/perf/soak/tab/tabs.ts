@@ -32,7 +32,7 @@ export async function openChromium(): Promise<MeasuredTab> {
     reducedMotion: "reduce",
   });
   const session = await page.context().newCDPSession(page);
-  const worker = await workerOf(session);
+  const worker = await attachToWorker(session);
 
   const usage = async (send: Send) => {
     await send("HeapProfiler.collectGarbage");
@@ -57,7 +57,7 @@ export async function openChromium(): Promise<MeasuredTab> {
  * Returns a function that sends a command of Chromium's protocol to the page's newest worker.
  * Playwright has none for workers.
  */
-async function workerOf(session: CDPSession): Promise<Send> {
+async function attachToWorker(session: CDPSession): Promise<Send> {
   const waiting = new Map<number, (result: unknown) => void>();
   let worker = "";
   let id = 0;

@@ -25,7 +25,7 @@ export const nats: System = {
         nats: {
           servers: addresses,
           replicas: Math.min(servers.length, MAX_REPLICAS),
-          ...loginOf(server, detector),
+          ...findLogin(server, detector),
         },
       },
     };
@@ -36,7 +36,7 @@ export const nats: System = {
  * Finds a token that the configuration takes from a variable, as in `token: $TOKEN` or
  * `--auth $(TOKEN)`.
  */
-function loginOf(server: Server, detector: Detector): { token?: string } {
+function findLogin(server: Server, detector: Detector): { token?: string } {
   const variable = /(?:\btoken"?\s*[:=]|--auth)[=\s]*\$\(?(\w+)/.exec(server.configuration)?.[1];
   const setting = variable && server.setting(variable);
   if (setting) return { token: detector.reference("token", setting) };

@@ -26,7 +26,7 @@ export const postgres: System = {
     const { service, port } = await detector.routeToPrimary(servers, detector.port(server, PORT));
     const login = await (server.pod.metadata.labels?.["cnpg.io/cluster"]
       ? cloudNativeLogin
-      : loginOf)(server, detector);
+      : findLogin)(server, detector);
 
     // Spilo's own start script rejects unencrypted connections, and generates a self-signed
     // certificate.
@@ -58,7 +58,7 @@ export const postgres: System = {
   },
 };
 
-async function loginOf(server: Server, detector: Detector) {
+async function findLogin(server: Server, detector: Detector) {
   const user = server.setting(
     "PATRONI_SUPERUSER_USERNAME",
     "PGUSER_SUPERUSER",

@@ -37,7 +37,7 @@ export const redis: System = {
     const password = await detector.password(server, setting);
     const port = detector.port(server, PORT);
 
-    const sentinels = sentinelsOf(servers);
+    const sentinels = findSentinels(servers);
     if (!isNonEmpty(sentinels)) {
       const route = await detector.routeToPrimary(servers, port);
       return {
@@ -69,7 +69,7 @@ export const redis: System = {
  * Sentinels are either sidecars, or pods of their own with the label of the same release or custom
  * resource.
  */
-function sentinelsOf([{ pod, inventory }]: NonEmpty<Server>): Server[] {
+function findSentinels([{ pod, inventory }]: NonEmpty<Server>): Server[] {
   const sidecars = Server.allOf(pod, inventory).filter(isSentinel);
   if (sidecars.length > 0) return sidecars;
   const all = inventory.pods.flatMap((other) => Server.allOf(other, inventory)).filter(isSentinel);

@@ -12,7 +12,7 @@ import { getMethods, type IoChaos } from "./schema.ts";
 const ANNOTATION = "flotilla.dev/disk-faults";
 
 const normalize = (path: string): string => posix.resolve("/", path.trim());
-const mountPathsOf = ({ volumeMounts = [] }: Container): string[] =>
+const listMountPaths = ({ volumeMounts = [] }: Container): string[] =>
   volumeMounts.map(({ mountPath }) => normalize(mountPath));
 
 /**
@@ -23,7 +23,7 @@ export function mountsAt({ volumePath, containerNames }: IoChaos, { spec }: Pod)
   const sidecars =
     spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
   const found = [...(spec?.containers ?? []), ...sidecars].filter((each) =>
-    mountPathsOf(each).includes(normalize(volumePath)),
+    listMountPaths(each).includes(normalize(volumePath)),
   );
   return containerNames
     ? found.filter(({ name }) => containerNames.includes(name))
@@ -42,7 +42,7 @@ export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]):
   if (containers.length < new Set(spec.containerNames ?? [""]).size) {
     const all =
       pod.spec?.containers.flatMap((each) =>
-        mountPathsOf(each).map((path) => `${path} in ${each.name}`),
+        listMountPaths(each).map((path) => `${path} in ${each.name}`),
       ) ?? [];
     const where = spec.containerNames ? ` in ${spec.containerNames.join(" and ")}` : "";
     throw new NoTargetError(
@@ -102,7 +102,7 @@ function faultFsProblem(
     return `its container can't be restarted to prepare the volume; create it with the annotation ${ANNOTATION}: ${volumePath}`;
   }
   // The kernel detaches the mounts below a name whose lookup fails.
-  const nested = mountPathsOf(container).find((path) => path.startsWith(`${volumePath}/`));
+  const nested = listMountPaths(container).find((path) => path.startsWith(`${volumePath}/`));
   const methods = getMethods(spec);
   if (nested && spec.action === "fault" && (methods.length === 0 || methods.includes("lookup"))) {
     return `a failed lookup would unmount the volume at ${nested}; set methods to a list without lookup`;

@@ -29,12 +29,14 @@ export function flowsBetween(
   const peers = others.filter((other) => other.kind === "outside" || other.id !== source.id);
   if (source.kind === "pod") {
     // Peers with the same ports share a flow. Pods have none.
-    const byPorts = Map.groupBy(peers, (peer) => (peer.kind === "pod" ? "" : portsOf(peer).join()));
+    const byPorts = Map.groupBy(peers, (peer) =>
+      peer.kind === "pod" ? "" : listPorts(peer).join(),
+    );
     const groups = [...byPorts.values()]
       .filter((group) => isNonEmpty(group))
       .map((group) => ({
         addresses: group.flatMap(({ addresses }) => addresses),
-        ports: [...portsOf(group[0])],
+        ports: [...listPorts(group[0])],
       }));
     return { flows: [], podFlows: groups.flatMap((group) => podFlows(source, group, direction)) };
   }
@@ -49,7 +51,7 @@ export function flowsBetween(
       .flatMap((other) =>
         podFlows(
           other,
-          { addresses: [...source.addresses], ports: [...portsOf(source)] },
+          { addresses: [...source.addresses], ports: [...listPorts(source)] },
           reverse(direction),
         ),
       ),
@@ -60,7 +62,7 @@ export function flowsBetween(
  * Returns the ports that identify a peer's traffic. An API server also opens connections to pods,
  * to webhooks for example. These have no known port.
  */
-const portsOf = (peer: Peer): readonly number[] =>
+const listPorts = (peer: Peer): readonly number[] =>
   peer.kind === "pod" ||
   (peer.kind === "component" && peer.component.component === "kube-apiserver")
     ? []

@@ -34,13 +34,13 @@ export function planLoadBalancers(
       .sort();
   const rules = services.flatMap((service) =>
     (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) =>
-      ip && addresses.has(ip) ? rulesOf(service, ip, targets(getIpFamily(ip)), host) : [],
+      ip && addresses.has(ip) ? buildRules(service, ip, targets(getIpFamily(ip)), host) : [],
     ),
   );
   return rules.sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-function rulesOf(
+function buildRules(
   service: Service,
   address: string,
   targets: readonly string[],

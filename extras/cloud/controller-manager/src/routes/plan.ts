@@ -8,7 +8,7 @@ export interface RoutePlan {
 }
 
 /** Returns a node's pod CIDRs. */
-const podCidrsOf = ({ spec }: Node): string[] =>
+const getPodCidrs = ({ spec }: Node): string[] =>
   spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
 /**
@@ -19,7 +19,11 @@ export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Rout
   const desired = nodes.flatMap((node) => {
     const instance = parseInstanceId(node.spec?.providerID);
     return instance
-      ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination }))
+      ? getPodCidrs(node).map((destination) => ({
+          node: node.metadata.name,
+          instance,
+          destination,
+        }))
       : [];
   });
   const isSame = (
@@ -39,7 +43,7 @@ export const withoutCondition = (nodes: readonly Stored<Node>[]): Stored<Node>[]
   nodes.filter(
     (node) =>
       parseInstanceId(node.spec?.providerID) !== undefined &&
-      podCidrsOf(node).length > 0 &&
+      getPodCidrs(node).length > 0 &&
       !node.status?.conditions?.some(
         ({ type, status }) => type === "NetworkUnavailable" && status === "False",
       ),

@@ -32,7 +32,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
           const object: KubeObject = {
             apiVersion: "v1",
             kind: "Namespace",
-            metadata: { name, labels: labelsOf(found) },
+            metadata: { name, labels: getCustomLabels(found) },
           };
           const manifest = manifestFor(object, { resource }, metadata.name, at);
           await client.create(Works, {
@@ -63,7 +63,11 @@ export function startNamespaceController(context: FederationContext): Reconciler
 const namespaceIn = ({ spec }: Work): string | undefined =>
   spec?.workload?.manifests?.find(({ kind }) => kind === "Namespace")?.metadata?.name;
 
-const labelsOf = ({ metadata }: { metadata: KubeObject["metadata"] }): Record<string, string> => {
+const getCustomLabels = ({
+  metadata,
+}: {
+  metadata: KubeObject["metadata"];
+}): Record<string, string> => {
   const { "kubernetes.io/metadata.name": _, ...labels } = metadata.labels ?? {};
   return labels;
 };

@@ -170,7 +170,7 @@ export function planBinding({
       },
       spec: { ...spec, clusters: targets },
     },
-    status: statusOf(
+    status: computeStatus(
       binding?.status,
       decision,
       isTriggered || !jsonEqual(targets, binding?.spec.clusters),
@@ -191,7 +191,7 @@ function mustSchedule(
   return placed !== spec.replicas || !targetsAreFeasible(spec, clusters);
 }
 
-function statusOf(
+function computeStatus(
   before: Status = {},
   decision: Decision,
   hasChanged: boolean,

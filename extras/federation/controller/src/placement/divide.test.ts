@@ -18,7 +18,7 @@ function oneByOne(replicas: number, weights: readonly Weight[]): number[] {
   return shares.map(({ count }) => count);
 }
 
-const countsOf = (replicas: number, weights: readonly Weight[]) =>
+const divideReplicas = (replicas: number, weights: readonly Weight[]) =>
   divideByWeight(replicas, weights).map((target) => target.replicas);
 
 test("the result is that of assigning one replica at a time", () => {
@@ -30,7 +30,7 @@ test("the result is that of assigning one replica at a time", () => {
     }));
     const replicas = randomInt(random, 200);
     assert.deepEqual(
-      countsOf(replicas, weights),
+      divideReplicas(replicas, weights),
       oneByOne(replicas, weights),
       JSON.stringify({ replicas, weights }),
     );
@@ -42,5 +42,5 @@ test("the largest number of replicas is divided", () => {
     { name: "a", weight: 3 },
     { name: "b", weight: 1 },
   ];
-  assert.deepEqual(countsOf(2 ** 31 - 1, weights), [3 * 2 ** 29 - 1, 2 ** 29]);
+  assert.deepEqual(divideReplicas(2 ** 31 - 1, weights), [3 * 2 ** 29 - 1, 2 ** 29]);
 });

@@ -37,12 +37,12 @@ import {
 
 const RETRY_MS = 5_000;
 const OF_SERVICE = "kubernetes.io/service-name";
-const serviceKeyOf = ({ metadata }: EndpointSlice): string =>
+const getServiceKey = ({ metadata }: EndpointSlice): string =>
   `${metadata.namespace}/${metadata.labels?.[OF_SERVICE] ?? ""}`;
-const byService = { service: (slice: EndpointSlice) => [serviceKeyOf(slice)] };
+const byService = { service: (slice: EndpointSlice) => [getServiceKey(slice)] };
 
 /** Returns a member's informers for Multi-Cluster Services. */
-const cachesOf = ({ informers }: Member) => ({
+const getInformers = ({ informers }: Member) => ({
   exports: informers.informer(ServiceExports),
   imports: informers.informer(ServiceImports),
   services: informers.informer(Services),
@@ -75,14 +75,15 @@ export function startServiceExportController(context: FederationContext): Reconc
   const unsyncedExporters = (name: string, namespace: string) =>
     current()
       .flatMap(
-        (member) => cachesOf(member).imports.lister.get(name, namespace)?.status?.clusters ?? [],
+        (member) =>
+          getInformers(member).imports.lister.get(name, namespace)?.status?.clusters ?? [],
       )
       .map(({ cluster }) => cluster)
       .filter(isUnsynced);
   const allKeys = () =>
     current().flatMap((member) => [
-      ...keysIn(cachesOf(member).exports),
-      ...keysIn(cachesOf(member).imports),
+      ...keysIn(getInformers(member).exports),
+      ...keysIn(getInformers(member).imports),
     ]);
 
   const controller = new Reconciler(context, {
@@ -109,7 +110,7 @@ export function startServiceExportController(context: FederationContext): Reconc
       const plan = planService(
         name,
         namespace,
-        sourcesOf(current(), name, namespace, isReady),
+        listSources(current(), name, namespace, isReady),
         clock.now(),
       );
       const outcomes = await Promise.all(
@@ -150,14 +151,14 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
         if (!isAlreadyExists(error)) throw error;
       });
   }
-  await member.waitForCacheSync(Object.values(cachesOf(member)));
+  await member.waitForCacheSync(Object.values(getInformers(member)));
 }
 
 /**
  * Enqueues a Service's key when the exported Service, its endpoints or the imported objects change.
  */
 function watchMember(member: Member, { queue }: Reconciler): void {
-  const { exports, imports, services, slices } = cachesOf(member);
+  const { exports, imports, services, slices } = getInformers(member);
   const watch = <T extends KubeObject>(informer: Informer<T>, keysOf: KeysOf<T>) => {
     const onEvent = (object: Stored<T>) => {
       for (const key of [keysOf(object) ?? []].flat() as string[]) queue.add(key);
@@ -172,7 +173,7 @@ function watchMember(member: Member, { queue }: Reconciler): void {
   watch(exports, selfKey);
   watch(imports, selfKey);
   watch(services, (service) => importedKey(service) || exported(objectKey(service.metadata)));
-  watch(slices, (slice) => importedKey(slice) || exported(serviceKeyOf(slice)));
+  watch(slices, (slice) => importedKey(slice) || exported(getServiceKey(slice)));
 }
 
 /** Deletes what a cluster that leaves has imported from others. */
@@ -194,7 +195,7 @@ async function deleteImported(
   await client.delete(type, name, { namespace, preconditions: { uid } }).catch(ignoreNotFound);
 }
 
-function sourcesOf(
+function listSources(
   members: readonly Member[],
   name: string,
   namespace: string,
@@ -202,7 +203,7 @@ function sourcesOf(
 ): ServiceSource[] {
   const sources: ServiceSource[] = [];
   for (const member of members) {
-    const { exports, services, slices } = cachesOf(member);
+    const { exports, services, slices } = getInformers(member);
     const exported = exports.lister.get(name, namespace);
     if (!exported || exported.metadata.deletionTimestamp) continue;
     const service = services.lister.get(name, namespace);
@@ -231,7 +232,7 @@ async function syncMember(
   { conditions, imported }: ServicePlan,
   keepsImport: boolean,
 ): Promise<"done" | "retry"> {
-  const { exports, imports, services, slices } = cachesOf(member);
+  const { exports, imports, services, slices } = getInformers(member);
   const { client } = member.access;
 
   const put = async <T extends KubeObject>(informer: Informer<T>, desired: T): Promise<T> => {

@@ -49,7 +49,7 @@ function invalid(service: Service | undefined): { reason: string; message: strin
   return undefined;
 }
 
-const portsOf = ({ spec }: Service): Port[] =>
+const listPorts = ({ spec }: Service): Port[] =>
   (spec?.ports ?? []).map(({ name, protocol = "TCP", appProtocol, port }) => ({
     ...(name ? { name } : {}),
     protocol,
@@ -90,7 +90,7 @@ export function planService(
     const conflicts: string[] = [];
     if (!problem && source.service) {
       valid.push(source);
-      for (const port of portsOf(source.service)) {
+      for (const port of listPorts(source.service)) {
         const known = ports.find((other) => (other.name ?? "") === (port.name ?? ""));
         if (!known) {
           ports.push(port);

@@ -143,7 +143,7 @@ export const policy = (
   },
 });
 
-const definitionOf = ({
+const buildDefinition = ({
   group,
   version,
   resource: plural,
@@ -219,7 +219,7 @@ export function startFederation(capacities: Record<string, number>) {
     rejoin(name);
   }
   for (const type of [ServiceExports, ServiceImports]) {
-    api.seed(CustomResourceDefinitions, definitionOf(type));
+    api.seed(CustomResourceDefinitions, buildDefinition(type));
   }
 
   const running = federation.run(stop.signal);

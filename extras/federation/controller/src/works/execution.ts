@@ -34,7 +34,7 @@ import {
 const RETRY_MS = 10_000;
 
 /** Changes with an object's spec. Objects without a generation use their resourceVersion. */
-const versionOf = ({ metadata }: KubeObject): string =>
+const getSpecVersion = ({ metadata }: KubeObject): string =>
   `${metadata.uid} ${metadata.generation ?? metadata.resourceVersion}`;
 
 /** Applies each Work's manifests to its cluster, and writes their status back to the Work. */
@@ -126,7 +126,7 @@ class Executor {
       if ("refused" in result) {
         failure = result.refused;
       } else {
-        statuses.push(statusOf(ordinal, type, result.live));
+        statuses.push(buildManifestStatus(ordinal, type, result.live));
       }
     }
     await this.writeStatus(work, statuses, failure);
@@ -156,7 +156,7 @@ class Executor {
 
     const cached = informer.lister.get(name, namespace);
     const appliedVersion = (live: KubeObject) =>
-      `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
+      `${metadata.uid} ${metadata.generation} ${getSpecVersion(live)}`;
     if (cached && this.applied.get(key) === appliedVersion(cached)) return { live: cached };
 
     const at = namespace ? { namespace } : {};
@@ -279,7 +279,7 @@ async function removeFrom(
   }
 }
 
-function statusOf(
+function buildManifestStatus(
   ordinal: number,
   type: ResourceType<KubeObject>,
   live: AnyObject,

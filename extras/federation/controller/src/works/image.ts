@@ -9,7 +9,7 @@ type Change = Pick<
  * Splits an image reference such as "registry.example:5000/team/web:1.2". The tag includes its
  * leading ":", or "@" for a digest.
  */
-function partsOf(image: string): { Registry: string; Repository: string; Tag: string } {
+function splitImageReference(image: string): { Registry: string; Repository: string; Tag: string } {
   const [, path = "", tag = ""] = /^(.*?)((?:@.*|:[^:/@]*(?:@.*)?)?)$/s.exec(image) ?? [];
   const slash = path.indexOf("/");
   const first = path.slice(0, Math.max(0, slash));
@@ -23,7 +23,7 @@ function partsOf(image: string): { Registry: string; Repository: string; Tag: st
  * `remove` drops it.
  */
 export function overrideImage(image: string, { component, operator, value = "" }: Change): string {
-  const parts = partsOf(image);
+  const parts = splitImageReference(image);
   if (component === "Tag") {
     const sign = parts.Tag[0] ?? (value.includes(":") ? "@" : ":");
     const before = parts.Tag.slice(1);

@@ -33,7 +33,7 @@ class Budget {
   }
 }
 
-const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [
+const getIdentity = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [
   apiVersion,
   kind,
   metadata?.name,
@@ -62,7 +62,7 @@ function valueAt(object: unknown, path: string): unknown {
   return value;
 }
 
-function containersOf(object: KubeObject, field: "containers" | "initContainers"): Container[] {
+function getContainers(object: KubeObject, field: "containers" | "initContainers"): Container[] {
   const containers = valueAt(object, `${podPath(object)}/${field}`);
   return Array.isArray(containers) ? containers : [];
 }
@@ -86,8 +86,8 @@ function overrideImages(
       continue;
     }
     for (const container of [
-      ...containersOf(object, "initContainers"),
-      ...containersOf(object, "containers"),
+      ...getContainers(object, "initContainers"),
+      ...getContainers(object, "containers"),
     ]) {
       container.image = override(container.image ?? "");
     }
@@ -102,7 +102,7 @@ function overrideList(
 ): void {
   for (const { containerName, operator, value = [] } of rules ?? []) {
     const values = new Set(value);
-    for (const container of containersOf(object, "containers")) {
+    for (const container of getContainers(object, "containers")) {
       budget.spend(CONTAINER_COST);
       if (container.name !== containerName) continue;
       const before = container[field] ?? [];
@@ -188,7 +188,7 @@ export function withOverrides(
     applyOverriders(changed, overriders, budget);
     // The federation is an administrator of its members. With another identity, a policy could
     // write any object there.
-    if (!jsonEqual(identityOf(changed), identityOf(object))) {
+    if (!jsonEqual(getIdentity(changed), getIdentity(object))) {
       throw new OverrideError(
         "an override must not change apiVersion, kind, metadata.name or metadata.namespace",
       );

@@ -312,7 +312,7 @@ class Proof {
       await this.scripts.mustRun(cause, "solution", cause.solution);
     }
     const result = await grade(this.env, this.drill, this.healthy, getRecoveryTimeout(this.drill));
-    if (result.failed) throw new Error(`the solution ${verdictOf(result)}`);
+    if (result.failed) throw new Error(`the solution ${formatVerdict(result)}`);
     await this.expectDetected({ expected: false, when: "after its solution" });
   }
 
@@ -332,7 +332,7 @@ class Proof {
         );
         if (result.failed !== fails) {
           throw new Error(
-            `the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`,
+            `the shortcut must fail at the stage ${fails}, but it ${formatVerdict(result)}`,
           );
         }
       }
@@ -340,7 +340,7 @@ class Proof {
   }
 }
 
-function verdictOf({ failed, findings }: Grade): string {
+function formatVerdict({ failed, findings }: Grade): string {
   const failures = findings
     .filter(({ passed }) => !passed)
     .map(({ text, output }) => `✗ ${text.en}\n${output}`);

@@ -37,7 +37,7 @@ export class ScriptError extends Error {
   override name = "ScriptError";
 }
 
-const outcomeOf = ({ code, output, errors }: ScriptResult): Outcome => ({
+const toOutcome = ({ code, output, errors }: ScriptResult): Outcome => ({
   passed: code === 0,
   code,
   output: `${output}${errors}(exit code ${code})`.split("\n").slice(-MAX_OUTPUT_LINES).join("\n"),
@@ -65,7 +65,7 @@ export class DrillScripts {
     if (script === "") return { passed: true, code: 0, output: "", archives: [] };
     const { namespace, library, manifests } = this.drill;
     const scripts = this.env.scripts(namespace, owner.variables, manifests);
-    return outcomeOf(
+    return toOutcome(
       await withTimeout(this.env.lab.deps.clock, timeoutMs, (signal) =>
         scripts.run(`${library}\n${script}`, signal),
       ),

@@ -20,7 +20,7 @@ export const hostScripts = (options: ScriptOptions): Scripts => ({
 /**
  * Defines a `flotilla` function that targets this cluster. `flotilla hosts` takes no cluster name.
  */
-const preludeOf = ({ flotilla, cluster }: ScriptOptions): string => {
+const buildPrelude = ({ flotilla, cluster }: ScriptOptions): string => {
   const command = flotilla.map(shellQuote).join(" ");
   return `flotilla() { if [ "$1" = hosts ]; then ${command} "$@"; else ${command} --name ${shellQuote(cluster)} "$@"; fi; }\n`;
 };
@@ -32,7 +32,7 @@ function runScript(
 ): Promise<ScriptResult> {
   const { env, cwd } = options;
   return new Promise((resolve, reject) => {
-    const child = spawn("sh", ["-eu", "-c", preludeOf(options) + script], {
+    const child = spawn("sh", ["-eu", "-c", buildPrelude(options) + script], {
       env,
       cwd,
       signal,

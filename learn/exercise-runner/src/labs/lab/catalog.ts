@@ -31,10 +31,10 @@ export function readLabDir(
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));
   const guide = read(`${language}.md`, (text) => checked(readGuide(text, language), lab));
   if (language === "en") read("en.md", (text) => checkClaims(text, lab));
-  return { dir, number: /^\d+/.exec(nameOf(dir))?.[0] ?? "", lab, guide };
+  return { dir, number: /^\d+/.exec(getDirectoryName(dir))?.[0] ?? "", lab, guide };
 }
 
-const nameOf = (dir: string): string => afterLast(dir, "/");
+const getDirectoryName = (dir: string): string => afterLast(dir, "/");
 
 /** Validates that the guide has a section for each step and a text for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {
@@ -67,11 +67,15 @@ function checkClaims(text: string, { spec }: Lab): void {
 }
 
 export const inOrder = (dirs: readonly string[]): string[] =>
-  [...dirs].sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
+  [...dirs].sort((a, b) =>
+    getDirectoryName(a).localeCompare(getDirectoryName(b), "en", { numeric: true }),
+  );
 
 /** Finds a lab by number, name or directory name. */
 export const findLabDir = (dirs: readonly string[], query: string): string | undefined =>
   dirs.find((dir) => {
-    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(dir)) ?? [];
-    return query.replace(/^0+(?=\d)/, "") === number || query === name || query === nameOf(dir);
+    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(getDirectoryName(dir)) ?? [];
+    return (
+      query.replace(/^0+(?=\d)/, "") === number || query === name || query === getDirectoryName(dir)
+    );
   });

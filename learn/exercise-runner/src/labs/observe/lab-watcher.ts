@@ -36,7 +36,7 @@ export interface LabWatcherDeps {
  * Resolves a plural resource name such as "pods".
  * @throws LabError
  */
-function typeOf(resource: string): ResourceType<KubeObject> {
+function resolveResourceType(resource: string): ResourceType<KubeObject> {
   const all: unknown[] = Object.values(kinds);
   const found = all.find(
     (kind) =>
@@ -66,7 +66,7 @@ export class LabWatcher {
     const factory = createInformerFactory({ ...deps, client: deps.api });
     this.informers = new Map(
       spec.observe.map((resource) => {
-        const type = typeOf(resource);
+        const type = resolveResourceType(resource);
         const informer = factory.informer(
           type,
           type.namespaced ? { namespace: deps.namespace } : {},

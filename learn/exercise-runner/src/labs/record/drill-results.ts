@@ -31,7 +31,7 @@ export interface DrillReport
  */
 export function verifyDrills(files: readonly Results[]): DrillReport[] {
   const reports = files.flatMap(({ student, key, drills = [] }) => {
-    const own = drills.map((lines) => reportOf(student, key, lines));
+    const own = drills.map((lines) => buildReport(student, key, lines));
     return own.map((report, i) => ({
       ...report,
       attempt: own.slice(0, i + 1).filter(({ drill }) => drill === report.drill).length,
@@ -40,7 +40,7 @@ export function verifyDrills(files: readonly Results[]): DrillReport[] {
   return withCopiesMarked(reports);
 }
 
-function reportOf(
+function buildReport(
   student: string,
   key: string,
   lines: readonly string[],

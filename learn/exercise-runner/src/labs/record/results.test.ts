@@ -29,7 +29,7 @@ after(() => rmSync(dir, { recursive: true }));
 
 let runs = 0;
 /** Writes the journal of a complete run, and returns the results that the student submits. */
-function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, student)): Results {
+function recordResults(student: string, values = valuesFor(LAB.name, LAB.spec, student)): Results {
   const home = join(dir, student);
   const key = SigningKey.open(join(home, "key.pem"));
   const entries: Entry[] = [
@@ -52,7 +52,7 @@ function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, stude
 const problems = (...files: Results[]) => verifyResults(files, LABS).map(({ problem }) => problem);
 
 test("an unmodified run is reported with its statistics", () => {
-  assert.deepEqual(verifyResults([resultsOf("ana")], LABS), [
+  assert.deepEqual(verifyResults([recordResults("ana")], LABS), [
     {
       student: "ana",
       lab: "heal",
@@ -66,7 +66,7 @@ test("an unmodified run is reported with its statistics", () => {
 });
 
 test("a changed answer, a removed hint and a different key are detected", () => {
-  const unmodified = resultsOf("luis");
+  const unmodified = recordResults("luis");
   const lines = unmodified.runs[0]!;
   const changed = lines.map((line) => line.replace('"value":"5"', '"value":"2"'));
   assert.notDeepEqual(changed, lines);
@@ -75,11 +75,11 @@ test("a changed answer, a removed hint and a different key are detected", () => 
     problems({ ...unmodified, runs: [lines.filter((line) => !line.includes("hinted"))] }),
     ["changed"],
   );
-  assert.deepEqual(problems({ ...unmodified, key: resultsOf("eva").key }), ["changed"]);
+  assert.deepEqual(problems({ ...unmodified, key: recordResults("eva").key }), ["changed"]);
 });
 
 test("a copied run is detected, even if the student name was changed", () => {
-  const unmodified = resultsOf("marta");
+  const unmodified = recordResults("marta");
   assert.deepEqual(problems(unmodified, { ...unmodified, student: "pablo" }), [
     "copied",
     "other-values",
@@ -89,7 +89,7 @@ test("a copied run is detected, even if the student name was changed", () => {
 test("another student's values are detected", () => {
   const studentValues = valuesFor(LAB.name, LAB.spec, "irene");
   const app = ["a", "b", "c", "d"].find((value) => value !== studentValues["app"])!;
-  assert.deepEqual(problems(resultsOf("irene", { app })), ["other-values"]);
+  assert.deepEqual(problems(recordResults("irene", { app })), ["other-values"]);
 });
 
 test("two processes may append concurrently", () => {

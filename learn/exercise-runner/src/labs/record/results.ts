@@ -74,7 +74,7 @@ export function bestRuns(runs: readonly string[][], labs: ReadonlyMap<string, La
 export function verifyResults(files: readonly Results[], labs: ReadonlyMap<string, Lab>): Report[] {
   return withCopiesMarked(
     files.flatMap(({ student, key, runs }) =>
-      runs.map((lines) => reportOf(student, key, lines, labs)),
+      runs.map((lines) => buildReport(student, key, lines, labs)),
     ),
   );
 }
@@ -92,7 +92,7 @@ export function withCopiesMarked<R extends Pick<Report, "student" | "run" | "pro
   });
 }
 
-function reportOf(
+function buildReport(
   student: string,
   key: string,
   lines: readonly string[],

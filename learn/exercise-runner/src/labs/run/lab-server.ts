@@ -60,7 +60,7 @@ export class LabServer {
       const current = this.labEnv.activeLab();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
       const { open } = this;
-      const run = open && runOf(open);
+      const run = open && replayRun(open);
       this.publish(current);
       const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
       if (isReady) {
@@ -149,7 +149,7 @@ export class LabServer {
       case "answer":
         return this.record({ type: "answered", question: command.question, value: command.value });
       case "hint": {
-        const step = this.open?.found.lab.spec.steps[runOf(this.open).step];
+        const step = this.open?.found.lab.spec.steps[replayRun(this.open).step];
         return step && this.record({ type: "hinted", step: step.name });
       }
     }
@@ -202,7 +202,7 @@ export class LabServer {
   }
 }
 
-const runOf = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.read());
+const replayRun = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.read());
 const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab.spec.steps.length;
 
 /**
@@ -214,7 +214,7 @@ function cachedView(open: OpenLab, language: Language): LabView {
   if (open.cached?.entries !== entries) {
     open.cached = {
       entries,
-      lab: buildLabView(open.found.lab, open.found.guide, runOf(open), language),
+      lab: buildLabView(open.found.lab, open.found.guide, replayRun(open), language),
     };
   }
   return open.cached.lab;

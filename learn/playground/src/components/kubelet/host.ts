@@ -45,7 +45,7 @@ export const simulatedHost = ({
   ...simulatedHardware(node),
   resources: RESOURCES,
   files: filesOn(disk, runtime),
-  stats: statsOf(disk),
+  stats: createHostStats(disk),
   probeClient: reach,
   restartFaults: {
     suspendsBackoff: (nowMs) => staticPods?.suspendsBackoff(nowMs) ?? false,
@@ -108,20 +108,23 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
   };
 }
 
-const statsOf = (disk: FileTree): HostStats => ({
+const createHostStats = (disk: FileTree): HostStats => ({
   observe: async () => new Map(),
   cgroup: async () => undefined,
   disk: async () => ({
     capacityBytes: RESOURCES.diskBytes,
-    availableBytes: RESOURCES.diskBytes - sizeOf(disk.root, "bytes"),
+    availableBytes: RESOURCES.diskBytes - computeDiskUsage(disk.root, "bytes"),
   }),
   directorySizes: async (paths, { unit }) =>
-    new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
+    new Map(paths.map((path) => [path, computeDiskUsage(disk.find(path), unit)])),
 });
 
-function sizeOf(entry: File | Directory | undefined, unit: "bytes" | "inodes"): number {
+function computeDiskUsage(entry: File | Directory | undefined, unit: "bytes" | "inodes"): number {
   if (entry instanceof Directory) {
-    return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
+    return [...entry.entries.values()].reduce(
+      (sum, child) => sum + computeDiskUsage(child, unit),
+      0,
+    );
   }
   if (!entry) return 0;
   return unit === "bytes" ? Buffer.byteLength(entry.text) : 1;

@@ -11,7 +11,7 @@ type Subcommand = (process: Process, api: ContainerApi) => Promise<number>;
  * Returns the value of a subcommand's only simulated flag.
  * @throws UsageError if there are others
  */
-function portOf({ args }: Process, flag: string, fallback: number): number {
+function parsePortFlag({ args }: Process, flag: string, fallback: number): number {
   const text = args.slice(1).join("=");
   const port = text === "" ? String(fallback) : new RegExp(`^--${flag}=(\\d+)$`).exec(text)?.[1];
   if (port === undefined) {
@@ -36,7 +36,7 @@ const plainText = (body: string): HttpResponse => ({
 
 const netexec: Subcommand = (process, api) => {
   const { clock, hostname } = process.system;
-  const port = portOf(process, "http-port", 8080);
+  const port = parsePortFlag(process, "http-port", 8080);
   const startedMs = clock.monotonic();
   api.listen(process, port, {
     http({ path: target }, client) {
@@ -61,7 +61,7 @@ const netexec: Subcommand = (process, api) => {
 const EPHEMERAL_PORT = 32_768;
 
 const serveHostname: Subcommand = (process, api) => {
-  const port = portOf(process, "port", 9376);
+  const port = parsePortFlag(process, "port", 9376);
   api.listen(process, port, {
     http(_request, client) {
       log(process, `HTTP request from ${client}:${EPHEMERAL_PORT}`);

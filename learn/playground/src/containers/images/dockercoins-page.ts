@@ -14,7 +14,7 @@ const WIDTH = 480;
 const HEIGHT = 140;
 
 /** Returns the hashes per second at each sample but the first. */
-function speedsOf(samples: readonly Sample[]): number[] {
+function computeSpeeds(samples: readonly Sample[]): number[] {
   const speeds = [];
   for (const [at, sample] of samples.entries()) {
     const earlier = samples[Math.max(0, at - SMOOTHING_SAMPLES)];
@@ -30,7 +30,7 @@ function speedsOf(samples: readonly Sample[]): number[] {
  * @param problem plain text without markup, or ""
  */
 export function speedPage(samples: readonly Sample[], problem: string): string {
-  const speeds = speedsOf(samples).slice(-MAX_POINTS);
+  const speeds = computeSpeeds(samples).slice(-MAX_POINTS);
   const top = 5 * Math.ceil(Math.max(1, ...speeds) / 4);
   const points = speeds.map((speed, at) => {
     const x = WIDTH * (1 - (speeds.length - 1 - at) / (MAX_POINTS - 1));

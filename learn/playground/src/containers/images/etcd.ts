@@ -15,7 +15,7 @@ const CLIENT_PORT = 2379;
 const LIMITS = { snapshotCount: 10_000, maxLogEntries: 5000, maxSegmentBytes: 8 << 20 };
 const POLL_INTERVAL_MS = 20;
 
-const flagsOf = ({ args }: Process): Record<string, string> =>
+const parseFlags = ({ args }: Process): Record<string, string> =>
   Object.fromEntries(
     args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]),
   );
@@ -44,7 +44,7 @@ function httpHandler(member: SimMember): (request: HttpRequest) => Promise<HttpR
 const server: ContainerProgram = {
   names: ["etcd"],
   async run(process, { address, components, listen }) {
-    const flags = flagsOf(process);
+    const flags = parseFlags(process);
     const { hostname, files, clock } = process.system;
     if ((flags["initial-cluster"] ?? "").includes(",")) {
       process.errors.write(

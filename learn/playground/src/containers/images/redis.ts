@@ -12,11 +12,11 @@ type Command = (data: Map<string, Value>, key: string, ...rest: string[]) => Rep
 
 const WRONG_TYPE = "(error) WRONGTYPE Operation against a key holding the wrong kind of value";
 
-const hashOf = (data: Map<string, Value>, key: string): Record<string, string> => {
+const getHash = (data: Map<string, Value>, key: string): Record<string, string> => {
   const value = data.get(key);
   return typeof value === "object" && !Array.isArray(value) ? value : {};
 };
-const listOf = (data: Map<string, Value>, key: string): string[] => {
+const getList = (data: Map<string, Value>, key: string): string[] => {
   const value = data.get(key);
   return Array.isArray(value) ? value : [];
 };
@@ -53,31 +53,31 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     return "OK";
   },
   HSET: (data, key, ...pairs) => {
-    const hash = { ...hashOf(data, key) };
+    const hash = { ...getHash(data, key) };
     const before = Object.keys(hash).length;
     for (const [at, field] of pairs.entries()) if (at % 2 === 0) hash[field] = pairs[at + 1] ?? "";
     data.set(key, hash);
     return Object.keys(hash).length - before;
   },
   HGET: (data, key, field = "") => {
-    const value = hashOf(data, key)[field];
+    const value = getHash(data, key)[field];
     return value === undefined ? null : [value];
   },
-  HGETALL: (data, key) => Object.entries(hashOf(data, key)).flat(),
-  HLEN: (data, key) => Object.keys(hashOf(data, key)).length,
+  HGETALL: (data, key) => Object.entries(getHash(data, key)).flat(),
+  HLEN: (data, key) => Object.keys(getHash(data, key)).length,
   RPUSH: (data, key, ...values) => {
-    const list = [...listOf(data, key), ...values];
+    const list = [...getList(data, key), ...values];
     data.set(key, list);
     return list.length;
   },
-  LLEN: (data, key) => listOf(data, key).length,
+  LLEN: (data, key) => getList(data, key).length,
   LPOP: (data, key) => {
-    const [first, ...rest] = listOf(data, key);
+    const [first, ...rest] = getList(data, key);
     data.set(key, rest);
     return first === undefined ? null : [first];
   },
   LRANGE: (data, key, from = "0", to = "-1") =>
-    listOf(data, key).slice(Number(from), to === "-1" ? undefined : Number(to) + 1),
+    getList(data, key).slice(Number(from), to === "-1" ? undefined : Number(to) + 1),
 };
 
 /**

@@ -43,7 +43,7 @@ export function parseTarget(text: string): Target {
 }
 
 /** Parses lines such as "Accept: text/plain". */
-const headersOf = (lines: readonly string[]): Record<string, string> =>
+const parseHeaders = (lines: readonly string[]): Record<string, string> =>
   Object.fromEntries(
     lines.map((line) => [
       beforeFirst(line, ":").toLowerCase(),
@@ -111,7 +111,7 @@ export const wget: ContainerProgram = {
       const body = flags.get("p");
       const pending = api.http(address, port, {
         path,
-        headers: { host, "user-agent": "Wget", ...headersOf(all("H")) },
+        headers: { host, "user-agent": "Wget", ...parseHeaders(all("H")) },
         ...(body ? { method: "POST", body } : {}),
       });
       response = await awaitResponse(process, flags.get("T"), pending);
@@ -184,7 +184,12 @@ export const curl: ContainerProgram = {
     const took = () => `${Math.round(process.system.clock.monotonic() - beganMs)} ms`;
     let response: HttpResponse;
     try {
-      const headers = { host, "user-agent": "curl/8.17.0", accept: "*/*", ...headersOf(all("H")) };
+      const headers = {
+        host,
+        "user-agent": "curl/8.17.0",
+        accept: "*/*",
+        ...parseHeaders(all("H")),
+      };
       const body = flags.get("d");
       const method =
         flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");

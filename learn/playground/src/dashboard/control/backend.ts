@@ -44,7 +44,7 @@ export function controlBackend(playground: Playground): ControlBackend {
     faults,
     act: (action, target) => act({ clock, cluster, live, uidOf }, action, target),
     status: () => statusOfCluster(playground),
-    leader: (component) => leaderOf(playground, component),
+    leader: (component) => identifyLeader(playground, component),
     stop(name, steps) {
       const node = nodeNamed(name, "Stopping");
       return steps.step("node", `Stopping ${name}`, async () => node.powerOff());
@@ -82,7 +82,10 @@ export function controlBackend(playground: Playground): ControlBackend {
  * Identifies a component's leader by its node and a suffix that changes with each term, such as
  * "cp1_7".
  */
-async function leaderOf(playground: Playground, component: string): Promise<string | undefined> {
+async function identifyLeader(
+  playground: Playground,
+  component: string,
+): Promise<string | undefined> {
   if (component !== "etcd") return leaseHolder(playground.clock, playground.apiClient(), component);
   const node = etcdLeader(playground.cluster);
   return node && `${node}_${playground.cluster.members.get(node)?.node?.status().term}`;
@@ -92,7 +95,8 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
   const { cluster, spec } = playground;
   const leaders = await Promise.all(
     LEADER_ELECTED.map(
-      async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`,
+      async (component) =>
+        `${component}-${(await identifyLeader(playground, component))?.split("_")[0]}`,
     ),
   );
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);

@@ -28,7 +28,7 @@ const UNSUPPORTED_COMMANDS = ["up", "down", "image", "open", "kubeconfig", "time
 
 const POWER_HOOKS = { stopped: async () => "this tab", started: async () => {} };
 
-const endpointsOf = ({ cluster }: Playground): string =>
+const formatEndpoints = ({ cluster }: Playground): string =>
   [...cluster.members.values()].map(({ url }) => url).join(",");
 const dialEtcd =
   ({ cluster }: Playground): Dial =>
@@ -42,7 +42,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
     const { args, input, output, errors } = process;
     if (args[0] === "etcdctl") {
       return etcdctl(process, dialEtcd(playground), [
-        `--endpoints=${endpointsOf(playground)}`,
+        `--endpoints=${formatEndpoints(playground)}`,
         ...args.slice(1),
       ]);
     }

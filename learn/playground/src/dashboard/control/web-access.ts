@@ -10,11 +10,12 @@ import { shellContainer } from "./node-shell.ts";
 
 const PAGE_TIMEOUT_MS = 10_000;
 
-const networkOf = (playground: Playground) => shellContainer(playground, "laptop", OUTSIDE).api;
+const createOutsideNetwork = (playground: Playground) =>
+  shellContainer(playground, "laptop", OUTSIDE).api;
 
 /** Returns the network clients of the simulated host. */
 export function webPrograms(playground: Playground): Program[] {
-  const network = networkOf(playground);
+  const network = createOutsideNetwork(playground);
   return [curl, wget, ping].map(({ names, run }) => ({
     names,
     run: (process) => run(process, network),
@@ -25,7 +26,7 @@ export function webPrograms(playground: Playground): Program[] {
 export async function loadPage(playground: Playground, url: string): Promise<PreviewPage> {
   try {
     const { host, port, path } = parseTarget(url);
-    const pending = networkOf(playground).http(host, port, {
+    const pending = createOutsideNetwork(playground).http(host, port, {
       path,
       headers: { host, "user-agent": "Mozilla/5.0", accept: "*/*" },
     });

@@ -39,11 +39,11 @@ function hostnamePattern(char: string): RegExp {
   );
 }
 
-const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
+const countBytes = (text: string): number => new TextEncoder().encode(text).length;
 export const isHostname = (text: string): boolean =>
   HOSTNAME.test(text) &&
-  bytesOf(text) <= 255 &&
-  text.split(".").every((part) => bytesOf(part) <= 63);
+  countBytes(text) <= 255 &&
+  text.split(".").every((part) => countBytes(part) <= 63);
 
 const ATOM = "[\\w!#$%&'*+\\-/=?^`{|}~\\u0080-\\uffff]+";
 const DOTTED = `${ATOM}(?:\\.${ATOM})*`;

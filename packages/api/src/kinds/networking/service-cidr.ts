@@ -38,7 +38,7 @@ export const serviceCIDRs = defineResource(ServiceCIDRs, {
 });
 
 /** Returns the address size of a CIDR in bits, or undefined if it isn't a valid CIDR. */
-function familyOf(cidr: string): number | undefined {
+function getAddressBits(cidr: string): number | undefined {
   const [address = "", length = ""] = cidr.split("/");
   const bits = parseIp(address)?.bits;
   return bits !== undefined && /^\d+$/.test(length) && Number(length) <= bits ? bits : undefined;
@@ -52,7 +52,7 @@ function validateCidrs(cidrs: string[], errors: FieldErrors): void {
   cidrs.forEach((cidr, index) => {
     errors.invalidEach(`spec.cidrs[${index}]`, cidr, canonicalCidrErrors(cidr));
   });
-  const [first, second] = cidrs.map(familyOf);
+  const [first, second] = cidrs.map(getAddressBits);
   if (first === undefined || first !== second) return;
   errors.invalid(
     "spec.cidrs",

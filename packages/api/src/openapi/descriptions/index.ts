@@ -33,7 +33,7 @@ function parse(texts: string): Map<string, TypeText> {
 const groups = new Map<string, Map<string, TypeText>>();
 const COMMON = parse(common);
 
-function typesOf(group: string): Map<string, TypeText> {
+function loadTypes(group: string): Map<string, TypeText> {
   let types = groups.get(group);
   if (!types) {
     groups.set(group, (types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""))));
@@ -46,7 +46,7 @@ function typesOf(group: string): Map<string, TypeText> {
  * there is none.
  */
 export function describeType(full: string, field?: string): string | undefined {
-  const types = typesOf(full.slice(0, full.indexOf("/")));
+  const types = loadTypes(full.slice(0, full.indexOf("/")));
   const bare = full.slice(full.lastIndexOf(".") + 1);
   const found = types.get(bare) ?? COMMON.get(bare);
   if (field === undefined) return found?.text ?? listText(bare, types);

@@ -91,7 +91,7 @@ export const interPodAffinity: Plugin = {
 function affinity(args: Args): Plugin["begin"] {
   return (cycle) => {
     const { pod, snapshot, listers } = cycle;
-    const { affinity: affinityTerms, antiAffinity: antiAffinityTerms } = termsOf(pod);
+    const { affinity: affinityTerms, antiAffinity: antiAffinityTerms } = getTerms(pod);
     const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
 
@@ -137,7 +137,7 @@ function affinity(args: Args): Plugin["begin"] {
 /** Each cycle evaluates the terms of the running pods again, so they are parsed once. */
 const parsed = new WeakMap<Pod, Terms>();
 
-function termsOf(pod: Pod): Terms {
+function getTerms(pod: Pod): Terms {
   return getOrInsert(parsed, pod, () => {
     const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
     const required = (rules: typeof podAffinity) =>
@@ -182,7 +182,7 @@ const podsMatching = ({ snapshot, listers }: Cycle, term: Term): ReadonlyMap<Nod
 function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains {
   const domains = new Domains();
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    for (const term of termsOf(other).antiAffinity) {
+    for (const term of getTerms(other).antiAffinity) {
       if (term.matches(pod, listers)) domains.add(term.key, counts);
     }
   }
@@ -196,12 +196,12 @@ function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains
 function preferredDomains(cycle: Cycle, args: Args): Domains {
   const { pod, snapshot, listers } = cycle;
   const domains = new Domains();
-  const own = termsOf(pod).preferred;
+  const own = getTerms(pod).preferred;
   // The setting only skips the work for pods without preferred terms of their own.
   if (args.ignorePreferredTermsOfExistingPods && own.length === 0) return domains;
   for (const { term, weight } of own) domains.add(term.key, podsMatching(cycle, term), weight);
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    const { preferred, affinity: required } = termsOf(other);
+    const { preferred, affinity: required } = getTerms(other);
     for (const { term, weight } of preferred) {
       if (term.matches(pod, listers)) domains.add(term.key, counts, weight);
     }

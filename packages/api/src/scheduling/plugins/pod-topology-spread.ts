@@ -81,7 +81,7 @@ export const podTopologySpread: Plugin = {
 
 function spread(args: Args): Plugin["begin"] {
   return (cycle) => {
-    const constraints = constraintsOf(cycle, args);
+    const constraints = resolveConstraints(cycle, args);
     const hard = constraints.filter((c) => c.hard);
     const soft = constraints.filter((c) => !c.hard);
     const instance: Instance = {};
@@ -91,7 +91,7 @@ function spread(args: Args): Plugin["begin"] {
   };
 }
 
-function constraintsOf(
+function resolveConstraints(
   { pod, listers }: Cycle,
   { defaultingType, defaultConstraints = [] }: Args,
 ): Constraint[] {

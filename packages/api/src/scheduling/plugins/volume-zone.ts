@@ -9,7 +9,7 @@ const LABELS = [
 ];
 
 /** Old volumes keep their beta labels, which newer nodes don't have. */
-const successorOf = (label: string) => label.replace("failure-domain.beta.", "topology.");
+const toStableLabel = (label: string) => label.replace("failure-domain.beta.", "topology.");
 
 /**
  * Allows volumes with a zone or region label only on nodes of that zone or region. Several zones
@@ -45,7 +45,7 @@ export const volumeZone: Plugin = {
         if (!LABELS.some((label) => label in node.labels)) return undefined;
         const zoneConflict = requested.some(
           ({ label, zones }) =>
-            !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""),
+            !zones.has(node.labels[label] ?? node.labels[toStableLabel(label)] ?? ""),
         );
         return zoneConflict ? reject("node(s) had no available volume zone", true) : undefined;
       },

@@ -69,7 +69,7 @@ export function bridgeSupports(conf: PluginConf): boolean {
 export const bridgePlugin: PluginRunner = async (command, conf, attachment) => {
   if (command === "DEL") {
     // usually the veth was deleted with the pod's namespace
-    await ip([`link del ${vethOf(attachment)}`]).catch(() => {});
+    await ip([`link del ${deriveVethName(attachment)}`]).catch(() => {});
     release(conf, attachment);
     return undefined;
   }
@@ -91,7 +91,7 @@ async function connect(
   const bridge = String(conf["bridge"] ?? "cni0");
   // `ip` identifies a namespace by the PID of a process in it, or by the path where it is mounted.
   const namespace = /^\/proc\/(\d+)\/ns\/net$/.exec(attachment.netns)?.[1] ?? attachment.netns;
-  const veth = vethOf(attachment);
+  const veth = deriveVethName(attachment);
 
   const addPair = async () => {
     // A batch has no escapes, and the path may contain spaces or quotes.
@@ -120,7 +120,7 @@ async function connect(
   } catch {
     // The bridge was removed since this process set it up, so it is set up again.
     // If it stays, the second attempt fails.
-    await ip([`link del ${vethOf(attachment)}`]).catch(() => {});
+    await ip([`link del ${deriveVethName(attachment)}`]).catch(() => {});
     await setUpBridge(conf, bridge, leases);
     await addPair();
   }
@@ -129,11 +129,12 @@ async function connect(
     [
       "link set lo up",
       ...leases.map(
-        ({ address }) => `addr add ${address} ${optionsOf(address)} dev ${attachment.ifName}`,
+        ({ address }) =>
+          `addr add ${address} ${getAddressOptions(address)} dev ${attachment.ifName}`,
       ),
       `link set ${attachment.ifName} up`,
       ...leases.flatMap(({ address, gateway }) =>
-        routesOf(conf, getIpFamily(address)).map(
+        listRoutes(conf, getIpFamily(address)).map(
           (dst) => `route replace ${dst} via ${gateway} dev ${attachment.ifName}`,
         ),
       ),
@@ -149,7 +150,7 @@ async function connect(
  * IPv4 addresses need a broadcast address. For IPv6, duplicate address detection would delay use by
  * a second.
  */
-const optionsOf = (address: string): string =>
+const getAddressOptions = (address: string): string =>
   getIpFamily(address) === "IPv6" ? "nodad" : "broadcast +";
 
 async function setUpBridge(
@@ -159,17 +160,19 @@ async function setUpBridge(
 ): Promise<void> {
   // Pin the bridge's MAC address. Otherwise it takes the lowest one among its ports, which changes
   // as pods come and go and leaves stale entries in the neighbors' ARP caches.
-  await ip([`link add name ${bridge} address ${macOf(bridge, leases[0]!)} type bridge`]).catch(
-    (error: Error) => {
-      if (!/File exists/.test(error.message)) throw error;
-    },
-  );
+  await ip([
+    `link add name ${bridge} address ${deriveMacAddress(bridge, leases[0]!)} type bridge`,
+  ]).catch((error: Error) => {
+    if (!/File exists/.test(error.message)) throw error;
+  });
   const isGateway = conf["isGateway"] || conf["isDefaultGateway"];
   const gateways = isGateway
     ? leases.map(({ address, gateway }) => `${gateway}/${address.split("/")[1]}`)
     : [];
   await ip([
-    ...gateways.map((address) => `addr replace ${address} ${optionsOf(address)} dev ${bridge}`),
+    ...gateways.map(
+      (address) => `addr replace ${address} ${getAddressOptions(address)} dev ${bridge}`,
+    ),
     `link set ${bridge} up`,
   ]);
   for (const family of new Set(gateways.map(getIpFamily))) enableForwarding(family);
@@ -202,7 +205,7 @@ function enableForwarding(family: IpFamily): void {
 
 const DEFAULT_ROUTE: Record<IpFamily, string> = { IPv4: "0.0.0.0/0", IPv6: "::/0" };
 
-function routesOf(conf: PluginConf, family: IpFamily): string[] {
+function listRoutes(conf: PluginConf, family: IpFamily): string[] {
   const routes = ((conf["ipam"] as { routes?: { dst: string }[] })?.routes ?? []).map(
     ({ dst }) => dst,
   );
@@ -217,7 +220,7 @@ function result(conf: PluginConf, attachment: Attachment, leases: readonly Lease
     cniVersion: String(conf["cniVersion"]),
     interfaces: [
       { name: String(conf["bridge"] ?? "cni0") },
-      { name: vethOf(attachment) },
+      { name: deriveVethName(attachment) },
       { name: attachment.ifName, sandbox: attachment.netns },
     ],
     ips: leases.map(({ address, gateway }) => ({ address, gateway })),
@@ -225,7 +228,7 @@ function result(conf: PluginConf, attachment: Attachment, leases: readonly Lease
 }
 
 /** Returns a name of 12 characters, since the kernel allows at most 15. */
-function vethOf(attachment: Attachment): string {
+function deriveVethName(attachment: Attachment): string {
   const digest = createHash("sha1")
     .update(`${attachment.containerId} ${attachment.ifName}`)
     .digest("hex");
@@ -235,7 +238,7 @@ function vethOf(attachment: Attachment): string {
 /**
  * Returns a locally administered MAC address that depends only on the bridge's name and address.
  */
-function macOf(bridge: string, lease: Lease): string {
+function deriveMacAddress(bridge: string, lease: Lease): string {
   const digest = createHash("sha1").update(`${bridge} ${lease.gateway}`).digest("hex");
   return `0a:58:${[0, 2, 4, 6].map((at) => digest.slice(at, at + 2)).join(":")}`;
 }

@@ -31,7 +31,7 @@ export function getRanges(conf: PluginConf): Range[] {
   return ranges ? ranges.flatMap((set) => set.slice(0, 1)) : subnet ? [{ subnet }] : [];
 }
 
-const dataDirOf = (conf: PluginConf): string =>
+const getDataDir = (conf: PluginConf): string =>
   join((conf["ipam"] as IpamConf | undefined)?.dataDir ?? DEFAULT_DIR, String(conf["name"]));
 
 /**
@@ -43,7 +43,7 @@ export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
   const ranges = getRanges(conf);
   if (ranges.length === 0) throw new Error("ipam: no IP range is configured");
   try {
-    return ranges.map((range, index) => reserveFrom(range, index, dataDirOf(conf), attachment));
+    return ranges.map((range, index) => reserveFrom(range, index, getDataDir(conf), attachment));
   } catch (error) {
     release(conf, attachment);
     throw error;
@@ -89,7 +89,7 @@ function tryLink(file: string, name: string): boolean {
  * failure.
  */
 export function release(conf: PluginConf, attachment: Attachment): void {
-  const dir = dataDirOf(conf);
+  const dir = getDataDir(conf);
   for (const name of unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(dir)) ?? []) {
     if (!parseIp(name)) continue;
     const [id, ifName] =

@@ -55,7 +55,7 @@ async function forward(
   }: { address: string; bridge: string | undefined; attachment: Attachment },
 ): Promise<void> {
   await prepare(nat, address, bridge);
-  const chain = chainOf(attachment);
+  const chain = getChainName(attachment);
   await remove(nat, attachment); // a failed attempt may have left rules behind
   await nat("-N", chain);
   for (const rule of rules) await nat("-A", chain, ...rule);
@@ -115,7 +115,7 @@ async function ensure(nat: Nat, chain: string, rule: string[]): Promise<void> {
 }
 
 async function remove(nat: Nat, attachment: Attachment): Promise<void> {
-  const chain = chainOf(attachment);
+  const chain = getChainName(attachment);
   // The first command fails if the pod had no host ports. The others are skipped then.
   const hadRules = await nat("-D", HOST_PORTS, "-j", chain).then(
     () => true,
@@ -126,13 +126,13 @@ async function remove(nat: Nat, attachment: Attachment): Promise<void> {
   await nat("-X", chain);
 }
 
-const chainOf = ({ containerId }: Attachment): string =>
+const getChainName = ({ containerId }: Attachment): string =>
   `FLOTILLA-${createHash("sha1").update(containerId).digest("hex").slice(0, 16)}`;
 
 /** Runs iptables or ip6tables on the `nat` table. */
 type Nat = (...args: string[]) => Promise<void>;
 
-const natOf =
+const createNatRunner =
   (binary: "iptables" | "ip6tables"): Nat =>
   async (...args) => {
     const output = await run([tool(binary), "-w", "-t", "nat", ...args]);
@@ -140,4 +140,7 @@ const natOf =
       throw new Error(`${binary} ${args.join(" ")}: ${output.stderr.toString().trim()}`);
     }
   };
-const TABLES: Record<IpFamily, Nat> = { IPv4: natOf("iptables"), IPv6: natOf("ip6tables") };
+const TABLES: Record<IpFamily, Nat> = {
+  IPv4: createNatRunner("iptables"),
+  IPv6: createNatRunner("ip6tables"),
+};

@@ -55,7 +55,7 @@ async function checkAccess(call: CanICall): Promise<void> {
         resourceAttributes: {
           ...(flags["all-namespaces"] ? {} : { namespace }),
           verb,
-          ...(await resourceOf(call, subject)),
+          ...(await resolveResource(call, subject)),
         },
       };
   if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"]) {
@@ -82,7 +82,7 @@ async function checkAccess(call: CanICall): Promise<void> {
   if (!status.allowed) throw new PlainError("");
 }
 
-async function resourceOf({ kinds, flags, printErr }: CanICall, subject: string) {
+async function resolveResource({ kinds, flags, printErr }: CanICall, subject: string) {
   const slash = subject.indexOf("/");
   const [type, name] =
     slash < 0 ? [subject, ""] : [subject.slice(0, slash), subject.slice(slash + 1)];

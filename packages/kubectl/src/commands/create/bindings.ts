@@ -19,7 +19,7 @@ interface Subjects {
 }
 
 /** @throws CommandError if a service account has no namespace */
-const subjectsOf = ({ user, group, serviceaccount }: Subjects): object => {
+const buildSubjects = ({ user, group, serviceaccount }: Subjects): object => {
   const subjects = [
     ...user.map((name) => ({ kind: "User", apiGroup: GROUP, name })),
     ...group.map((name) => ({ kind: "Group", apiGroup: GROUP, name })),
@@ -59,7 +59,7 @@ export const roleBinding = generator({
       kind: "RoleBinding",
       apiVersion: `${GROUP}/v1`,
       metadata: { name },
-      ...subjectsOf(flags),
+      ...buildSubjects(flags),
       roleRef,
     };
   },
@@ -85,7 +85,7 @@ export const clusterRoleBinding = generator({
       kind: "ClusterRoleBinding",
       apiVersion: `${GROUP}/v1`,
       metadata: { name },
-      ...subjectsOf(flags),
+      ...buildSubjects(flags),
       roleRef,
     };
   },

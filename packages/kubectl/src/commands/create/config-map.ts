@@ -20,7 +20,7 @@ export const configMap = generator({
     const data: Record<string, string> = {};
     const binaryData: Record<string, string> = {};
     for (const [key, bytes] of await readValues(env, flags, checkKey(name))) {
-      const text = textOf(bytes);
+      const text = tryDecodeUtf8(bytes);
       if (text === undefined) {
         binaryData[key] = toBase64(bytes);
       } else {
@@ -50,7 +50,7 @@ const checkKey =
       );
     }
     const existing = taken.get(key);
-    const field = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
+    const field = existing && tryDecodeUtf8(existing) === undefined ? "BinaryData" : "Data";
     if (taken.has(key)) {
       throw new CommandError(
         `cannot add key ${quote(key)}, another key by that name already exists in ${field} for ConfigMap ${quote(name)}`,
@@ -59,7 +59,7 @@ const checkKey =
   };
 
 /** Returns undefined if the bytes aren't valid UTF-8. */
-function textOf(bytes: Uint8Array): string | undefined {
+function tryDecodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {

@@ -41,7 +41,7 @@ export const ingress = generator({
         "not enough information provided: every ingress has to either specify a default-backend (which catches all traffic) or a list of rules (which catch specific paths)",
       );
     }
-    const rules = flags.rule.map(ruleOf);
+    const rules = flags.rule.map(parseRule);
     for (const annotation of flags.annotation) {
       if (!annotation.includes("=")) {
         throw new CommandError(
@@ -54,10 +54,10 @@ export const ingress = generator({
     }
 
     const annotations = Object.fromEntries(flags.annotation.map(parsePair));
-    const tls = tlsOf(rules);
+    const tls = buildTlsEntries(rules);
     const spec = {
       ...(flags.class === "" ? {} : { ingressClassName: flags.class }),
-      ...(fallback === "" ? {} : { defaultBackend: backendOf(fallback) }),
+      ...(fallback === "" ? {} : { defaultBackend: parseBackend(fallback) }),
       ...(tls.length > 0 ? { tls } : {}),
       ...(rules.length > 0 ? { rules: byHost(rules) } : {}),
     };
@@ -73,7 +73,7 @@ export const ingress = generator({
   },
 });
 
-function ruleOf(text: string): Rule {
+function parseRule(text: string): Rule {
   const [matched, host = "", path = "", backend = "", tls, secret = ""] = RULE.exec(text) ?? [];
   if (matched === undefined) {
     throw new CommandError(
@@ -83,7 +83,7 @@ function ruleOf(text: string): Rule {
   return { host, path, backend, tls: tls !== undefined, secret };
 }
 
-function backendOf(text: string): object {
+function parseBackend(text: string): object {
   const [name = "", port = ""] = text.split(":");
   return {
     service: { name, port: /^\d+$/.test(port) ? { number: Number(port) } : { name: port } },
@@ -97,14 +97,14 @@ function byHost(rules: readonly Rule[]): object[] {
       paths: same.map(({ path, backend }) => ({
         path: path.replace(/\*$/, ""),
         pathType: path.endsWith("*") ? "Prefix" : "Exact",
-        backend: backendOf(backend),
+        backend: parseBackend(backend),
       })),
     },
   }));
 }
 
 /** Hosts with the same secret share an entry, and each host appears once. */
-function tlsOf(rules: readonly Rule[]): { hosts?: string[]; secretName?: string }[] {
+function buildTlsEntries(rules: readonly Rule[]): { hosts?: string[]; secretName?: string }[] {
   const entries: { hosts?: string[]; secretName?: string }[] = [];
   const seen = new Set<string>();
   for (const { host, tls, secret } of rules) {

@@ -25,7 +25,7 @@ const RULE_FLAGS = {
 };
 
 const distinct = (items: readonly string[]): string[] => [...new Set(items)];
-const verbsOf = (given: readonly string[]): string[] =>
+const normalizeVerbs = (given: readonly string[]): string[] =>
   given.includes("*") ? ["*"] : distinct(given);
 
 interface Resource {
@@ -36,7 +36,7 @@ interface Resource {
   readonly kind: Kind | undefined;
 }
 
-async function resourceOf(kinds: Kinds, text: string): Promise<Resource> {
+async function resolveResource(kinds: Kinds, text: string): Promise<Resource> {
   const slash = text.indexOf("/");
   const [name, subresource] =
     slash < 0 ? [text, ""] : [text.slice(0, slash), text.slice(slash + 1)];
@@ -71,14 +71,16 @@ function checkResources(resources: readonly Resource[], verbs: readonly string[]
   }
 }
 
-async function rulesOf(
+async function buildRules(
   call: Call<typeof RULE_FLAGS>,
   paths: readonly string[] = [],
 ): Promise<object[]> {
   const { flags, kinds, printErr } = call;
-  const verbs = verbsOf(flags.verb);
+  const verbs = normalizeVerbs(flags.verb);
   const resources = await Promise.all(
-    (flags.resource.includes("*") ? ["*"] : flags.resource).map((text) => resourceOf(kinds, text)),
+    (flags.resource.includes("*") ? ["*"] : flags.resource).map((text) =>
+      resolveResource(kinds, text),
+    ),
   );
   if (resources.length > 0) {
     for (const verb of verbs) {
@@ -119,7 +121,7 @@ export const role = generator({
       kind: "Role",
       apiVersion: `${RBAC}/v1`,
       metadata: { name },
-      rules: await rulesOf(call),
+      rules: await buildRules(call),
     };
   },
 });
@@ -172,8 +174,8 @@ export const clusterRole = generator({
     if (flags.resource.length === 0 && paths.length === 0) {
       throw new CommandError("one of resource or nonResourceURL must be specified");
     }
-    const rules = await rulesOf(call, paths);
-    checkPaths(paths, verbsOf(flags.verb));
+    const rules = await buildRules(call, paths);
+    checkPaths(paths, normalizeVerbs(flags.verb));
     return { ...type, rules };
   },
 });

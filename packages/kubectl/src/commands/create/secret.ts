@@ -10,7 +10,7 @@ import { generator } from "./generator.ts";
 
 const FAILURE = "secret ";
 
-const secretOf = (
+const buildSecret = (
   name: string,
   type: string,
   values: ReadonlyMap<string, Uint8Array>,
@@ -50,7 +50,7 @@ const generic = generator({
   flags: { ...SOURCE_FLAGS, type: text("The type of the secret.") },
   failure: FAILURE,
   make: async ({ env, flags }, name) =>
-    secretOf(name, flags.type, await readValues(env, flags, checkKey)),
+    buildSecret(name, flags.type, await readValues(env, flags, checkKey)),
 });
 
 const registry = generator({
@@ -88,7 +88,7 @@ const registry = generator({
       auth: toBase64(bytes(`${username}:${password}`)),
     };
     const config = JSON.stringify({ auths: { [flags["docker-server"]]: auth } });
-    return secretOf(
+    return buildSecret(
       name,
       "kubernetes.io/dockerconfigjson",
       new Map([[".dockerconfigjson", bytes(config)]]),
@@ -122,7 +122,7 @@ const tls = generator({
       throw new CommandError("tls: failed to find any PEM data in certificate input");
     }
     if (!isPem(key)) throw new CommandError("tls: failed to find any PEM data in key input");
-    return secretOf(
+    return buildSecret(
       name,
       "kubernetes.io/tls",
       new Map([

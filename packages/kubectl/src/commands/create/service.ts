@@ -17,7 +17,7 @@ interface ServiceOptions {
 }
 
 /** @throws CommandError if a port is invalid */
-function serviceOf(
+function buildService(
   name: string,
   type: string,
   { tcp, clusterIP = "", nodePort = 0, externalName }: ServiceOptions,
@@ -33,7 +33,7 @@ function serviceOf(
   const ports = tcp.map((spec) => ({
     name: spec.replace(":", "-"),
     protocol: "TCP",
-    ...portsOf(spec),
+    ...parsePorts(spec),
     ...(nodePort > 0 ? { nodePort } : {}),
   }));
   const spec = {
@@ -53,7 +53,7 @@ function serviceOf(
   };
 }
 
-function portsOf(spec: string): { port: number; targetPort: number | string } {
+function parsePorts(spec: string): { port: number; targetPort: number | string } {
   const [first = "", second] = spec.split(":");
   if (!/^\d+$/.test(first)) {
     throw new CommandError(`strconv.ParseUint: parsing ${JSON.stringify(first)}: invalid syntax`);
@@ -75,7 +75,7 @@ const clusterIP = generator({
   flags: { ...TCP, clusterip: text("The cluster IP, or None for a headless service.") },
   failure: "ClusterIP service: ",
   make: ({ flags }, name) =>
-    serviceOf(name, "ClusterIP", { tcp: flags.tcp, clusterIP: flags.clusterip }),
+    buildService(name, "ClusterIP", { tcp: flags.tcp, clusterIP: flags.clusterip }),
 });
 
 const nodePort = generator({
@@ -85,7 +85,7 @@ const nodePort = generator({
   flags: { ...TCP, "node-port": int("The port on the nodes. 0 lets the server choose one.") },
   failure: "NodePort service: ",
   make: ({ flags }, name) =>
-    serviceOf(name, "NodePort", { tcp: flags.tcp, nodePort: flags["node-port"] }),
+    buildService(name, "NodePort", { tcp: flags.tcp, nodePort: flags["node-port"] }),
 });
 
 const loadBalancer = generator({
@@ -94,7 +94,7 @@ const loadBalancer = generator({
   summary: "Create a LoadBalancer service",
   flags: TCP,
   failure: "LoadBalancer service: ",
-  make: ({ flags }, name) => serviceOf(name, "LoadBalancer", { tcp: flags.tcp }),
+  make: ({ flags }, name) => buildService(name, "LoadBalancer", { tcp: flags.tcp }),
 });
 
 const externalName = generator({
@@ -109,7 +109,7 @@ const externalName = generator({
     if (dns1123SubdomainErrors(host).length > 0) {
       throw new CommandError(`invalid service external name ${host}`);
     }
-    return serviceOf(name, "ExternalName", { tcp: flags.tcp, externalName: host });
+    return buildService(name, "ExternalName", { tcp: flags.tcp, externalName: host });
   },
 });
 

@@ -26,7 +26,7 @@ export async function podsForDeletion(
   };
   const { items } = await call.server.request<{ items: Pod[] }>("/api/v1/pods", { query });
   const results: { pod: Pod; verdict: PodDeleteStatus }[] = [];
-  for (const pod of items) results.push({ pod, verdict: await deleteStatusOf(pod, call) });
+  for (const pod of items) results.push({ pod, verdict: await decideDeleteStatus(pod, call) });
 
   const grouped = (field: "warning" | "error"): [string, string][] => {
     const groups = Map.groupBy(results, ({ verdict }) => verdict[field]);
@@ -51,7 +51,10 @@ export async function podsForDeletion(
   };
 }
 
-async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<PodDeleteStatus> {
+async function decideDeleteStatus(
+  pod: Pod,
+  { flags, server }: DrainCall,
+): Promise<PodDeleteStatus> {
   const { metadata, spec, status } = pod;
   const isTerminal = status?.phase === "Succeeded" || status?.phase === "Failed";
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);

@@ -28,7 +28,7 @@ export const image = command({
   async run(call) {
     const { args, flags } = call;
     const { resources, pairs } = splitPairs(args, "image");
-    const images = pairs.map(imageOf);
+    const images = pairs.map(parseContainerImage);
     const targets =
       resources.length === 0 && !hasFileArguments(flags)
         ? []
@@ -72,7 +72,7 @@ export const image = command({
   },
 });
 
-function imageOf(pair: string): [string, string] {
+function parseContainerImage(pair: string): [string, string] {
   const at = pair.indexOf("=");
   if (at < 0) throw new CommandError(`invalid image format: ${pair}`);
   return [pair.slice(0, at), pair.slice(at + 1)];

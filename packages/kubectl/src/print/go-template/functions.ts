@@ -88,7 +88,7 @@ export function callFunction(
   }
   const typeAt = (at: number): Parameter => parameters[at] ?? more!;
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
-  const values = given.map((argument, at) => argumentOf(argument, typeAt(at), errors));
+  const values = given.map((argument, at) => convertArgument(argument, typeAt(at), errors));
   if (last) values.push(converted(last, typeAt(given.length), errors));
   if (name === "call") {
     throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
@@ -119,7 +119,7 @@ const uncallable = (value: unknown, text: string): string =>
     ? "call of nil"
     : `non-function ${text} of type ${getGoType(value)}`;
 
-function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): unknown {
+function convertArgument(argument: Argument, type: Parameter, errors: CallErrors): unknown {
   const value = argument.read();
   if (type === "string" && argument.isNil) throw errors.error("cannot assign nil to string");
   if (type === "string" && argument.isConstant && typeof value.data !== "string") {
@@ -138,7 +138,7 @@ function converted({ data }: Value, type: Parameter, errors: CallErrors): unknow
   );
 }
 
-const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+const toBytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ON_ZERO_VALUE = "on zero Value";
 
 function length(value: unknown): GoNumber {
@@ -146,7 +146,7 @@ function length(value: unknown): GoNumber {
     throw new FunctionError(`reflect: call of reflect.Value.Type ${ON_ZERO_VALUE}`);
   }
   if (value === null) throw new FunctionError("len of nil pointer");
-  if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
+  if (typeof value === "string") return new GoNumber(toBytes(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
   if (isObject(value) && !(value instanceof GoNumber)) {
     return new GoNumber(Object.keys(value).length, "int");
@@ -159,13 +159,13 @@ function index(value: unknown, ...keys: unknown[]): unknown {
   return keys.reduce((from, key) => {
     if (from === undefined || from === null) throw new FunctionError("index of nil pointer");
     if (typeof from === "string") {
-      const bytes = bytesOf(from);
-      const byte = bytes[positionOf(key, bytes.length)];
+      const bytes = toBytes(from);
+      const byte = bytes[toIndex(key, bytes.length)];
       if (byte === undefined) throw new FunctionError("reflect: string index out of range");
       return new GoNumber(byte, "uint8");
     }
     if (Array.isArray(from)) {
-      const at = positionOf(key, from.length);
+      const at = toIndex(key, from.length);
       if (at === from.length) throw new FunctionError("reflect: slice index out of range");
       return from[at];
     }
@@ -182,7 +182,7 @@ function index(value: unknown, ...keys: unknown[]): unknown {
   }, value);
 }
 
-function positionOf(key: unknown, length: number): number {
+function toIndex(key: unknown, length: number): number {
   const number = toGoNumber(key);
   if (key === undefined || key === null) {
     throw new FunctionError("cannot index slice/array with nil");
@@ -204,9 +204,9 @@ function slice(value: unknown, ...ends: unknown[]): unknown {
   if (typeof value !== "string" && !Array.isArray(value)) {
     throw new FunctionError(`can't slice item of type ${getGoType(value)}`);
   }
-  const all = typeof value === "string" ? bytesOf(value) : value;
+  const all = typeof value === "string" ? toBytes(value) : value;
   const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) =>
-    positionOf(end, all.length),
+    toIndex(end, all.length),
   );
   if (from > to) throw new FunctionError(`invalid slice index: ${from} > ${to}`);
   if (to > limit) throw new FunctionError(`invalid slice index: ${to} > ${limit}`);
@@ -280,7 +280,7 @@ function exists(value: unknown, ...path: unknown[]): boolean {
   for (const key of path) {
     if (typeof found === "string" || Array.isArray(found)) {
       const at = toGoNumber(key);
-      const items = typeof found === "string" ? bytesOf(found) : found;
+      const items = typeof found === "string" ? toBytes(found) : found;
       if (
         !at ||
         at.type === "float64" ||

@@ -6,8 +6,8 @@ import { compareQuantity, parseQuantity } from "@flotilla/api";
  */
 export function compareValues(left: unknown, right: unknown): number {
   if (typeof left === "string" && typeof right === "string") {
-    const a = quantityOf(left);
-    const b = quantityOf(right);
+    const a = tryParseQuantity(left);
+    const b = tryParseQuantity(right);
     if (a && b) return compareQuantity(a, b);
   }
   if (Array.isArray(left) && Array.isArray(right)) {
@@ -19,7 +19,7 @@ export function compareValues(left: unknown, right: unknown): number {
   return (left as string) < (right as string) ? -1 : (left as string) > (right as string) ? 1 : 0;
 }
 
-function quantityOf(text: string) {
+function tryParseQuantity(text: string) {
   try {
     return parseQuantity(text);
   } catch {

@@ -15,7 +15,7 @@ export const printTemplate = (
   options: FindOptions,
 ): string =>
   findAll(parts, root, options)
-    .map((values) => values.map(textOf).join(" "))
+    .map((values) => values.map(formatValue).join(" "))
     .join("");
 
 /** Prints all that a template finds as JSON, for -o jsonpath-as-json. */
@@ -24,7 +24,7 @@ export const printAsJson = (parts: readonly Part[], root: unknown, options: Find
     .map((values) => `${prettyJson(values)}\n`)
     .join("");
 
-const textOf = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   value === null
     ? "null"
     : Array.isArray(value) || isObject(value)

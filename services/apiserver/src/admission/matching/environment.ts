@@ -13,7 +13,7 @@ export function buildBindings(
 ): Record<string, unknown> {
   const { definition, subresource, name, user } = attributes;
   const namespace = requestNamespace(attributes);
-  const access = accessOf(authorizer, user);
+  const access = createCelAccess(authorizer, user);
   const { group, version, resource } = definition;
   return {
     object: versioned.object ?? null,
@@ -35,7 +35,7 @@ export function buildBindings(
  * Exposes the server's authorizer to CEL. Selectors aren't passed on, so a check may deny what is
  * only allowed with a selector.
  */
-function accessOf(authorizer: Authorizer, user: User): Access {
+function createCelAccess(authorizer: Authorizer, user: User): Access {
   return {
     check({
       verb,
@@ -68,7 +68,10 @@ function accessOf(authorizer: Authorizer, user: User): Access {
         `system:serviceaccounts:${namespace}`,
         "system:authenticated",
       ];
-      return accessOf(authorizer, { name: `system:serviceaccount:${namespace}:${name}`, groups });
+      return createCelAccess(authorizer, {
+        name: `system:serviceaccount:${namespace}:${name}`,
+        groups,
+      });
     },
   };
 }

@@ -21,9 +21,9 @@ export function admissionRequest(
   const sub =
     subresource === "" ? {} : { subResource: subresource, requestSubResource: subresource };
   return {
-    kind: kindOf(view, subresource),
+    kind: getRequestKind(view, subresource),
     resource: { group: view.group, version: view.version, resource: view.resource },
-    requestKind: kindOf(definition, subresource),
+    requestKind: getRequestKind(definition, subresource),
     requestResource: {
       group: definition.group,
       version: definition.version,
@@ -42,7 +42,7 @@ export function admissionRequest(
     object: object ?? null,
     oldObject: old ?? null,
     dryRun,
-    options: optionsOf(attributes),
+    options: buildOptions(attributes),
   };
 }
 
@@ -60,7 +60,7 @@ export const requestNamespace = ({
     ? name
     : namespace;
 
-function optionsOf({
+function buildOptions({
   operation,
   dryRun,
   query,
@@ -86,7 +86,7 @@ function optionsOf({
  * Returns the kind of the request's body. Some subresources have a kind of their own, such as
  * Eviction.
  */
-function kindOf(
+function getRequestKind(
   definition: ResourceDefinition,
   subresource: string,
 ): { group: string; version: string; kind: string } {

@@ -74,13 +74,16 @@ export function matchedView(
   const { definition } = attributes;
   if (rules.some((rule) => ruleMatches(rule, attributes, definition))) return definition;
   if (matchPolicy === "Exact") return undefined;
-  return viewsOf(definitions, definition).find((view) =>
+  return listEquivalentResources(definitions, definition).find((view) =>
     rules.some((rule) => ruleMatches(rule, attributes, view)),
   );
 }
 
 /** Returns the other groups and versions that serve the same stored objects. */
-function viewsOf(definitions: Definitions, definition: ResourceDefinition): ResourceDefinition[] {
+function listEquivalentResources(
+  definitions: Definitions,
+  definition: ResourceDefinition,
+): ResourceDefinition[] {
   if (!definition.storage) return [];
   const { group, resource } = definition.storage;
   return definitions

@@ -14,18 +14,18 @@ export function alwaysPullImages(): AdmissionPlugin {
       // The pull policy is immutable. Without this check, pods that predate the plugin could not be
       // updated, even to remove a finalizer.
       if (old && !hasNewImage(object as Pod, old as Pod)) return;
-      for (const container of containersOf(object as Pod)) container.imagePullPolicy = "Always";
+      for (const container of listContainers(object as Pod)) container.imagePullPolicy = "Always";
       for (const { image } of spec?.volumes ?? []) if (image) image.pullPolicy = "Always";
     },
   };
 }
 
-const containersOf = ({ spec }: Pod) => [
+const listContainers = ({ spec }: Pod) => [
   ...(spec?.initContainers ?? []),
   ...(spec?.containers ?? []),
 ];
 
 function hasNewImage(pod: Pod, old: Pod): boolean {
-  const known = new Set(containersOf(old).map(({ image }) => image));
-  return containersOf(pod).some(({ image }) => !known.has(image));
+  const known = new Set(listContainers(old).map(({ image }) => image));
+  return listContainers(pod).some(({ image }) => !known.has(image));
 }

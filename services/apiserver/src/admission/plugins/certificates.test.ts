@@ -11,7 +11,7 @@ import {
 
 const REQUESTS: What = { resource: "certificatesigningrequests", group: "certificates.k8s.io" };
 const SIGNER = "kubernetes.io/kube-apiserver-client";
-const requestOf = (status: object = {}, request = "", signerName = SIGNER) => ({
+const createRequest = (status: object = {}, request = "", signerName = SIGNER) => ({
   metadata: { name: "x" },
   spec: { signerName, request },
   status,
@@ -31,8 +31,8 @@ test("approving a CSR requires permission for its signer or its signer's domain"
     admit(
       certificateApproval({ authorizer: allowing(...granted) }),
       { ...REQUESTS, operation: "UPDATE", subresource: "approval" },
-      requestOf(),
-      requestOf(),
+      createRequest(),
+      createRequest(),
     );
   assert.match(
     await approve(`sign ${SIGNER}`),
@@ -47,8 +47,8 @@ test("writing a certificate or condition requires the sign permission", async ()
     admit(
       certificateSigning({ authorizer: allowing(...granted) }),
       { ...REQUESTS, operation: "UPDATE", subresource: "status" },
-      requestOf(status),
-      requestOf(),
+      createRequest(status),
+      createRequest(),
     );
   assert.match(await sign({ certificate: "c" }), /user not permitted to sign/);
   assert.match(await sign({ conditions: [{ type: "Failed" }] }), /user not permitted to sign/);
@@ -65,7 +65,7 @@ test("client certificates for the group system:masters are rejected", async () =
     ).toString("base64");
   };
   const send = (der: string, signer = SIGNER) =>
-    admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, pem(der), signer));
+    admit(certificateSubjectRestriction(), REQUESTS, createRequest({}, pem(der), signer));
   assert.match(await send("O=system:masters"), /signer with system:masters group is not allowed/);
   assert.equal(await send("O=developers"), "");
   assert.equal(await send("O=system:masters", "example.com/own"), "");
@@ -77,7 +77,7 @@ test("neither text in front of the request nor another encoding hides the group 
     return admit(
       certificateSubjectRestriction(),
       REQUESTS,
-      requestOf({}, Buffer.from(before + csr).toString("base64")),
+      createRequest({}, Buffer.from(before + csr).toString("base64")),
     );
   };
   for (const before of ["a\n", "ab\n", "abc\n", "a=\n"]) {

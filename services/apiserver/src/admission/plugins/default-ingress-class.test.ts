@@ -5,7 +5,7 @@ import { defaultIngressClass } from "./default-ingress-class.ts";
 
 const DEFAULT = "ingressclass.kubernetes.io/is-default-class";
 const INGRESSES = { resource: "ingresses", group: "networking.k8s.io" };
-const classOf = (name: string, creationTimestamp: string, value?: string) => ({
+const createIngressClass = (name: string, creationTimestamp: string, value?: string) => ({
   metadata: { name, creationTimestamp, ...(value ? { annotations: { [DEFAULT]: value } } : {}) },
 });
 
@@ -27,10 +27,10 @@ test("an Ingress without a class gets the latest one that is marked as default",
   assert.equal(await classFor(store, {}), undefined);
   store.seed(
     "ingressclasses",
-    classOf("old", "2024-01-01T00:00:00Z", "true"),
-    classOf("new", "2025-01-01T00:00:00Z", "true"),
-    classOf("newest", "2026-01-01T00:00:00Z"),
-    classOf("off", "2026-01-01T00:00:00Z", "false"),
+    createIngressClass("old", "2024-01-01T00:00:00Z", "true"),
+    createIngressClass("new", "2025-01-01T00:00:00Z", "true"),
+    createIngressClass("newest", "2026-01-01T00:00:00Z"),
+    createIngressClass("off", "2026-01-01T00:00:00Z", "false"),
   );
   assert.equal(await classFor(store, {}), "new");
   assert.equal(await classFor(store, { ingressClassName: "own" }), "own");

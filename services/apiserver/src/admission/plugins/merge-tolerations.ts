@@ -13,7 +13,7 @@ export function mergeTolerations(
   first: readonly Toleration[],
   second: readonly Toleration[],
 ): Toleration[] {
-  const byText = new Map([...first, ...second].map((one) => [textOf(one), { ...one }]));
+  const byText = new Map([...first, ...second].map((one) => [getTolerationKey(one), { ...one }]));
   const all = [...byText.values()];
   if (all.length > MAX_COMPARED) return all;
   const kept: Toleration[] = [];
@@ -23,7 +23,7 @@ export function mergeTolerations(
   return kept;
 }
 
-const textOf = ({
+const getTolerationKey = ({
   key = "",
   operator = "",
   value = "",

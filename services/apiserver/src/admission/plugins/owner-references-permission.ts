@@ -32,8 +32,8 @@ export function ownerReferencesPermission({
     name: "OwnerReferencesPermissionEnforcement",
     validate(attributes, object, old) {
       if (attributes.subresource === "status" && attributes.definition.resource === "pods") return;
-      const owners = ownersOf(object);
-      if (!object?.metadata || jsonEqual(owners, ownersOf(old))) return;
+      const owners = listOwners(object);
+      if (!object?.metadata || jsonEqual(owners, listOwners(old))) return;
 
       const reject = (why: string) => forbidden(attributes.definition, attributes.name, why);
       const checkAccess = (requested: Attributes, why: string) => {
@@ -48,7 +48,7 @@ export function ownerReferencesPermission({
         );
       }
 
-      const blocking = newlyBlocking(owners, ownersOf(old));
+      const blocking = newlyBlocking(owners, listOwners(old));
       // A user who may update all finalizers can also reference an owner of an unknown kind, such
       // as an extension server's.
       if (
@@ -60,7 +60,7 @@ export function ownerReferencesPermission({
       }
 
       for (const owner of blocking) {
-        const kinds = kindsOf(definitions, owner);
+        const kinds = findOwnerKinds(definitions, owner);
         if (kinds.length === 0) {
           const what = `APIVersion ${owner.apiVersion} Kind ${owner.kind}`;
           throw reject(
@@ -78,7 +78,7 @@ export function ownerReferencesPermission({
   };
 }
 
-const ownersOf = (object: KubeObject | undefined): readonly Owner[] =>
+const listOwners = (object: KubeObject | undefined): readonly Owner[] =>
   object?.metadata?.ownerReferences ?? [];
 
 const newlyBlocking = (owners: readonly Owner[], before: readonly Owner[]): Owner[] =>
@@ -87,7 +87,10 @@ const newlyBlocking = (owners: readonly Owner[], before: readonly Owner[]): Owne
       owner.blockOwnerDeletion && !before.find(({ uid }) => uid === owner.uid)?.blockOwnerDeletion,
   );
 
-const kindsOf = (definitions: Definitions, { apiVersion, kind }: Owner): ResourceDefinition[] =>
+const findOwnerKinds = (
+  definitions: Definitions,
+  { apiVersion, kind }: Owner,
+): ResourceDefinition[] =>
   definitions
     .all()
     .filter(

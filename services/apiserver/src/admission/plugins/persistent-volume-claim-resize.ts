@@ -14,14 +14,14 @@ export function persistentVolumeClaimResize({ store }: { store: CacheReader }): 
       if (operation !== "UPDATE" || subresource !== "" || !object || !old) return;
       const claim = object as PersistentVolumeClaim;
       const before = old as PersistentVolumeClaim;
-      if (bytesOf(claim) <= bytesOf(before)) return;
+      if (getRequestedStorage(claim) <= getRequestedStorage(before)) return;
       if (before.status?.phase !== "Bound") {
         throw forbidden(definition, name, "Only bound persistent volume claims can be expanded");
       }
-      const className = classOf(claim);
+      const className = getStorageClassName(claim);
       // A claim without a class may get one later, but that class hasn't provisioned its volume.
       const found =
-        className === "" || className !== classOf(before)
+        className === "" || className !== getStorageClassName(before)
           ? undefined
           : cachedObject(store, "storageclasses", "", className);
       if (found?.allowVolumeExpansion) return;
@@ -32,8 +32,8 @@ export function persistentVolumeClaimResize({ store }: { store: CacheReader }): 
   };
 }
 
-const bytesOf = ({ spec }: PersistentVolumeClaim): bigint =>
+const getRequestedStorage = ({ spec }: PersistentVolumeClaim): bigint =>
   parseQuantity(spec?.resources?.requests?.["storage"] ?? "0").nanos;
 
-const classOf = ({ metadata, spec }: PersistentVolumeClaim): string =>
+const getStorageClassName = ({ metadata, spec }: PersistentVolumeClaim): string =>
   metadata.annotations?.[BETA_CLASS] ?? spec?.storageClassName ?? "";

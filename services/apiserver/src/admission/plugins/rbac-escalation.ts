@@ -80,7 +80,7 @@ function checkRole(
   if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) {
     return;
   }
-  checkCovered(authorizer, attributes, rulesOf(object));
+  checkCovered(authorizer, attributes, getRules(object));
   if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
   const missing = findUncoveredRules(
@@ -127,7 +127,7 @@ async function checkBinding(
   checkCovered(authorizer, attributes, effectiveRules(role as ClusterRole, all));
 }
 
-const rulesOf = (role: KubeObject): PolicyRule[] => (role["rules"] ?? []) as PolicyRule[];
+const getRules = (role: KubeObject): PolicyRule[] => (role["rules"] ?? []) as PolicyRule[];
 
 function allows(
   authorizer: Authorizer,

@@ -45,7 +45,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
         );
       }
 
-      const conflict = conflictOf(spec, found);
+      const conflict = describeConflict(spec, found);
       if (conflict) throw forbiddenError(attributes, object, conflict);
       copyClass(spec, found);
     },
@@ -64,7 +64,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
 }
 
 /** Returns how the pod conflicts with its RuntimeClass. An empty overhead counts as none. */
-function conflictOf(
+function describeConflict(
   { overhead: podOverhead = {}, nodeSelector = {} }: PodSpec,
   { overhead, scheduling }: RuntimeClass,
 ): string | undefined {

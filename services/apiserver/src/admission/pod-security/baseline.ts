@@ -162,10 +162,10 @@ export const BASELINE: Check[] = [
     id: "hostProbesAndHostLifecycle",
     since: 34,
     find({ spec }) {
-      const bad = listContainers(spec).filter((container) => hostsOf(container).length > 0);
+      const bad = listContainers(spec).filter((container) => listProbeHosts(container).length > 0);
       if (bad.length === 0) return undefined;
       const names = sortUnique(bad.map(({ name }) => name));
-      const hosts = sortUnique(bad.flatMap(hostsOf));
+      const hosts = sortUnique(bad.flatMap(listProbeHosts));
       const who = `${plural(names.length, "container")} ${quoteNames(names)} ${plural(names.length, "uses", "use")}`;
       return {
         reason: "probe or lifecycle host",
@@ -292,7 +292,12 @@ export const BASELINE: Check[] = [
  * Returns the hosts that the kubelet would call for the container's probes and lifecycle hooks
  * instead of the pod itself.
  */
-function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
+function listProbeHosts({
+  livenessProbe,
+  readinessProbe,
+  startupProbe,
+  lifecycle,
+}: Container): string[] {
   const handlers = [
     livenessProbe,
     readinessProbe,

@@ -143,12 +143,18 @@ function viewOfMatch(
       ? attributes.definition
       : matchedView(deps.definitions, rules, matchPolicy, attributes);
   if (!view || !objectMatches(objectSelector, object, old)) return undefined;
-  return namespaceMatches(namespaceSelector, attributes, namespaceOf(deps, attributes), object, old)
+  return namespaceMatches(
+    namespaceSelector,
+    attributes,
+    findNamespace(deps, attributes),
+    object,
+    old,
+  )
     ? view
     : undefined;
 }
 
-const namespaceOf = ({ store }: PolicyDeps, { definition, namespace }: AdmissionAttributes) =>
+const findNamespace = ({ store }: PolicyDeps, { definition, namespace }: AdmissionAttributes) =>
   definition.namespaced ? cachedNamespace(store, namespace) : undefined;
 
 /**
@@ -164,7 +170,7 @@ export async function namesFor(
     attributes,
     await toVersionedObjects(attributes, view, object, old),
   );
-  const namespace = namespaceOf(deps, attributes);
+  const namespace = findNamespace(deps, attributes);
   return {
     ...names,
     namespaceObject: namespace ? namespaceForCel(namespace) : null,

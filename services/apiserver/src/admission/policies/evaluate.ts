@@ -38,7 +38,7 @@ export async function evaluatePolicy(
   pace: Pace,
 ): Promise<Findings> {
   try {
-    return await findingsOf(policy, activation, createBudget(MAX_POLICY_COST), pace);
+    return await collectFindings(policy, activation, createBudget(MAX_POLICY_COST), pace);
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return {
@@ -75,7 +75,7 @@ class CostBudgetError extends CostError {
     "validation failed due to running out of cost budget, no further validation rules will be run";
 }
 
-async function findingsOf(
+async function collectFindings(
   policy: CompiledValidation,
   activation: Record<string, unknown>,
   budget: Budget,
@@ -148,7 +148,12 @@ function validate(
   const { check, reason } = validation;
   try {
     if (run(check, bindings, budget) === true) return undefined;
-    return { index, message: messageOf(validation, bindings, budget), reason, ignorable: false };
+    return {
+      index,
+      message: resolveMessage(validation, bindings, budget),
+      reason,
+      ignorable: false,
+    };
   } catch (error) {
     if (error instanceof CostBudgetError) throw error;
     return {
@@ -176,7 +181,7 @@ const failed = ({ expression }: Compiled, error: unknown): string =>
  * Returns the result of messageExpression if it is a short single line, or else `message`, or else
  * a default that quotes the expression.
  */
-function messageOf(
+function resolveMessage(
   { check, message, messageExpression }: Validation,
   bindings: Record<string, unknown>,
   budget: Budget,

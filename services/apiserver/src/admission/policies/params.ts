@@ -51,7 +51,7 @@ export async function findParams(
     store,
     definition,
     reference,
-    namespaceOf(definition, reference, attributes),
+    resolveNamespace(definition, reference, attributes),
   );
   if (found.length === 0 && reference.parameterNotFoundAction === "Deny") {
     throw new Error("no params found for policy binding with `Deny` parameterNotFoundAction");
@@ -63,7 +63,7 @@ export async function findParams(
  * Returns the namespace of the parameters: the one that the binding names, or else that of the
  * object. It is "" for cluster-scoped kinds.
  */
-function namespaceOf(
+function resolveNamespace(
   definition: ResourceDefinition,
   reference: NonNullable<ParamRef>,
   attributes: AdmissionAttributes,

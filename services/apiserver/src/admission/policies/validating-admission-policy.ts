@@ -65,7 +65,7 @@ async function validateAll(
   for (const application of await listApplications(deps, configured, request)) {
     await request.pace();
     const { policy, binding } = application;
-    const counted = (await failuresOf(deps, application, request, collected)).filter(
+    const counted = (await collectFailures(deps, application, request, collected)).filter(
       ({ ignorable }) => !ignorable || policy.spec?.failurePolicy !== "Ignore",
     );
     for (const failure of counted) {
@@ -94,7 +94,7 @@ type Applied = Awaited<
   >
 >[number];
 
-async function failuresOf(
+async function collectFailures(
   deps: PolicyDeps,
   application: Applied,
   request: PolicyRequest,

@@ -79,7 +79,7 @@ export function resourceQuota({
         pod: (name) => cachedObject(store, "pods", attributes.namespace, name),
         claims: () => cachedObjects(store, "resourceclaims", attributes.namespace),
       };
-      const charges = chargesOf(attributes, quotas, object, old, clock.now(), devices);
+      const charges = computeCharges(attributes, quotas, object, old, clock.now(), devices);
       if (charges.length === 0) return;
 
       if (!attributes.dryRun) return reserve(ledger, attributes, charges);
@@ -118,7 +118,7 @@ function affectsQuota(attributes: AdmissionAttributes): boolean {
  * @throws ApiError Forbidden if a quota can't count the object, for example because a container
  *   lacks a required request.
  */
-function chargesOf(
+function computeCharges(
   attributes: AdmissionAttributes,
   quotas: readonly Stored<ResourceQuota>[],
   object: KubeObject,

@@ -29,7 +29,7 @@ function annotate(
   annotations[`${prefix}round_${rounds?.round ?? 0}_index_${index}`] ??= value;
 }
 
-const namesOf = ({ hook }: Invocation) => ({
+const identifyWebhook = ({ hook }: Invocation) => ({
   configuration: hook.configuration,
   webhook: hook.name,
 });
@@ -39,7 +39,12 @@ export const annotateMutation = (
   invocation: Invocation,
   mutated: boolean,
 ): void =>
-  annotate(attributes, MUTATION, invocation, JSON.stringify({ ...namesOf(invocation), mutated }));
+  annotate(
+    attributes,
+    MUTATION,
+    invocation,
+    JSON.stringify({ ...identifyWebhook(invocation), mutated }),
+  );
 
 export const annotatePatch = (
   attributes: AdmissionAttributes,
@@ -50,7 +55,7 @@ export const annotatePatch = (
     attributes,
     PATCH_ANNOTATION,
     invocation,
-    JSON.stringify({ ...namesOf(invocation), patch, patchType: "JSONPatch" }),
+    JSON.stringify({ ...identifyWebhook(invocation), patch, patchType: "JSONPatch" }),
   );
 
 export const annotateFailedOpen = (attributes: AdmissionAttributes, invocation: Invocation): void =>

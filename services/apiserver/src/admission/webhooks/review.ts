@@ -57,12 +57,12 @@ export function readReview(
   if (typeof response !== "object" || response === null) {
     throw new Error("received invalid webhook response: webhook response was absent");
   }
-  const problem = problemOf(version, uid, mutating, review, response);
+  const problem = findResponseProblem(version, uid, mutating, review, response);
   if (problem) throw new Error(`received invalid webhook response: ${problem}`);
   const allowed = response.allowed === true;
   return {
     allowed,
-    patch: allowed && mutating ? patchOf(version, response) : undefined,
+    patch: allowed && mutating ? decodePatch(version, response) : undefined,
     // A header can't have control characters.
     warnings: (response.warnings ?? []).map(String).filter((warning) => /^\P{Cc}+$/u.test(warning)),
     auditAnnotations: response.auditAnnotations ?? {},
@@ -70,7 +70,7 @@ export function readReview(
   };
 }
 
-function problemOf(
+function findResponseProblem(
   version: ReviewVersion,
   uid: string,
   mutating: boolean,
@@ -101,7 +101,10 @@ function problemOf(
  * Decodes the patch in a webhook's response. Returns undefined if the patch has no operations. Go
  * encodes such a patch as `null`.
  */
-function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unknown[] | undefined {
+function decodePatch(
+  version: ReviewVersion,
+  { patch, patchType }: RawResponse,
+): unknown[] | undefined {
   if (!patch) return undefined;
   const undecodable = (why: string) =>
     new Error(`received undecodable patch in webhook response: ${why}`);

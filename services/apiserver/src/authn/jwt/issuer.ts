@@ -62,7 +62,7 @@ export class Issuer {
   /** Whether the token's `iss` claim names this issuer. The signature isn't verified yet. */
   isNamedIn(token: string): boolean {
     try {
-      return issuerOf(decodeJwt(token)) === this.document.url;
+      return normalizeIssuer(decodeJwt(token)) === this.document.url;
     } catch {
       return false; // the token isn't a JWT
     }
@@ -84,7 +84,9 @@ export class Issuer {
       nbf = 0,
       aud = [],
     } = claims as { exp?: number; nbf?: number; aud?: string | string[] };
-    if (issuerOf(claims) !== this.document.url) throw new Error("the token has another issuer");
+    if (normalizeIssuer(claims) !== this.document.url) {
+      throw new Error("the token has another issuer");
+    }
     if (exp <= now) throw new Error("token is expired");
     if (nbf > now + CLOCK_SKEW_SECONDS) throw new Error("the token is not valid yet");
     if (![aud].flat().some((audience) => this.document.audiences.includes(audience))) {
@@ -141,20 +143,20 @@ export class Issuer {
     };
     this.keys = keys
       .filter(({ use = "sig" }) => use === "sig")
-      .map((jwk) => keyOf(jwk))
+      .map((jwk) => importKey(jwk))
       .filter((key) => key !== undefined);
   }
 }
 
 /** Returns a token's issuer. Some of Google's tokens name it without "https://". */
-const issuerOf = ({ iss }: Claims): unknown =>
+const normalizeIssuer = ({ iss }: Claims): unknown =>
   iss === "accounts.google.com" ? `https://${iss}` : iss;
 
 /**
  * Imports a JSON Web Key. Returns undefined for keys of a kind that Node doesn't know, since an
  * issuer may publish keys for other purposes too.
  */
-function keyOf(jwk: JsonWebKey): Key | undefined {
+function importKey(jwk: JsonWebKey): Key | undefined {
   try {
     return {
       id: jwk["kid"] as string | undefined,

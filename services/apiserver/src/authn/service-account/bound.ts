@@ -37,10 +37,10 @@ export function boundUser(
   if (pod && !exists("pods", namespace, pod)) return undefined;
   // If the token is bound to a pod, the node claim is only informational.
   if (node && !pod && !exists("nodes", "", node)) return undefined;
-  return serviceAccountUser(namespace, serviceaccount, extraOf(claims, bound));
+  return serviceAccountUser(namespace, serviceaccount, buildUserExtra(claims, bound));
 }
 
-function extraOf({ jti }: Claims, { pod, node }: BoundClaims): Record<string, string[]> {
+function buildUserExtra({ jti }: Claims, { pod, node }: BoundClaims): Record<string, string[]> {
   return {
     ...(jti ? { [`${EXTRA}credential-id`]: [`JTI=${jti}`] } : {}),
     ...(node ? { [`${EXTRA}node-name`]: [node.name] } : {}),

@@ -24,11 +24,11 @@ function tokenKey(key: KeyObject): TokenKey {
   return {
     id: createHash("sha256").update(der).digest("base64url"),
     key,
-    algorithm: algorithmOf(key),
+    algorithm: chooseAlgorithm(key),
   };
 }
 
-function algorithmOf(key: KeyObject): string {
+function chooseAlgorithm(key: KeyObject): string {
   if (key.asymmetricKeyType === "rsa") return "RS256";
   const curve = key.asymmetricKeyDetails?.namedCurve;
   if (key.asymmetricKeyType === "ec" && curve === "prime256v1") return "ES256";

@@ -13,13 +13,13 @@ const SPEC = {
 const POD = { name: "web", uid: "p1" };
 const NODE = { name: "w1", uid: "n1" };
 
-const nameOf = (user: User | undefined) => user?.name;
+const getUserName = (user: User | undefined) => user?.name;
 
 test("tokens of a former issuer are accepted while it is still configured; new tokens name the first issuer", async () => {
   const { make } = tokenFixture();
   const { token } = await make("https://old").issue(SPEC);
   const authenticatedName = async (...issuers: string[]) =>
-    nameOf(
+    getUserName(
       (await make(...issuers).authenticate(token, ["api"], { annotations: {}, warnings: [] }))
         ?.user,
     );
@@ -41,7 +41,11 @@ test("a token is rejected as soon as a bound object is deleted or replaced", asy
     const { make, store, send } = tokenFixture();
     const tokens = make();
     const { token } = await tokens.issue({ ...SPEC, ...binding });
-    assert.equal(nameOf(await send(tokens, token)), "system:serviceaccount:ns:default", resource);
+    assert.equal(
+      getUserName(await send(tokens, token)),
+      "system:serviceaccount:ns:default",
+      resource,
+    );
     store.unseed(resource, name, namespace);
     assert.equal(await send(tokens, token), undefined, `${resource} is deleted`);
     store.seed(resource, { metadata: { name, namespace, uid: "new" } });

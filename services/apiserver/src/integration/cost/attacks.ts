@@ -19,18 +19,19 @@ const PODS = "/api/v1/namespaces/ns/pods";
 const metadata = { name: "x" };
 const THING = { apiVersion: "example.com/v1", kind: "Thing", metadata };
 
-const textOf = (body: unknown): string => (typeof body === "string" ? body : JSON.stringify(body));
+const serializeBody = (body: unknown): string =>
+  typeof body === "string" ? body : JSON.stringify(body);
 const post = (uri: string, body: unknown, contentType = MEDIA.json): Request => ({
   method: "POST",
   uri,
   contentType,
-  body: textOf(body),
+  body: serializeBody(body),
 });
 const patch = (uri: string, contentType: string, body: unknown, manager = "m"): Request => ({
   method: "PATCH",
   uri: `${uri}/x?fieldManager=${manager}`,
   contentType,
-  body: textOf(body),
+  body: serializeBody(body),
 });
 const yaml = (text: string): Request[] => [
   post(THINGS, `metadata: {name: x}\n${text}`, MEDIA.yaml),

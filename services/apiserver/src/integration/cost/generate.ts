@@ -87,7 +87,7 @@ interface Site {
   field: Field;
 }
 
-function* sitesOf(
+function* walkSites(
   def: ResourceDefinition,
   type: StructType,
   seen: Set<StructType>,
@@ -102,7 +102,7 @@ function* sitesOf(
       field.container
     ];
     if (field.ref !== undefined) {
-      yield* sitesOf(def, getStruct(field.ref), seen, [...path, field.json, ...step]);
+      yield* walkSites(def, getStruct(field.ref), seen, [...path, field.json, ...step]);
     }
   }
 }
@@ -114,7 +114,7 @@ const SITES = ((): Site[] => {
     .all()
     .filter(({ storage, verbs }) => storage && verbs.includes("create"));
   const ordered = [...stored.filter(({ kind }) => kind === "Pod"), ...stored];
-  return ordered.flatMap((def) => [...sitesOf(def, getStruct(def.schema), seen)]);
+  return ordered.flatMap((def) => [...walkSites(def, getStruct(def.schema), seen)]);
 })();
 const COLLECTIONS = SITES.filter(({ field }) => field.container !== "one");
 const STRINGS = SITES.filter(
@@ -132,7 +132,7 @@ const ITEM_STRINGS: Record<string, (index: number) => string> = {
 };
 
 /** Returns a value for one item. `include` selects which optional fields of a struct are set. */
-function itemOf(
+function generateItem(
   field: Field,
   text: string,
   index: number,
@@ -155,7 +155,7 @@ function itemOf(
   for (const inner of getStruct(field.ref).fields.values()) {
     if (depth > 2 || inner.scalar?.includes("time") || inner.container.startsWith("map")) continue;
     if (inner.optional && inner.json !== "name" && !include(inner)) continue;
-    const value = itemOf(inner, text, index, include, depth + 1);
+    const value = generateItem(inner, text, index, include, depth + 1);
     item[inner.json] = inner.container === "list" ? [value] : value;
   }
   return item;
@@ -177,7 +177,8 @@ function filler(
   const fraction = pick(random, [0, 0.1, 0.3]);
   const include = (inner: Field) =>
     chosen.get(inner) ?? chosen.set(inner, random.next() < fraction).get(inner)!;
-  const item = (index: number) => itemOf(field, ITEM_STRINGS[strings]!(index), index, include);
+  const item = (index: number) =>
+    generateItem(field, ITEM_STRINGS[strings]!(index), index, include);
   const itemBytes = JSON.stringify(item(50_000)).length + 1;
   const entry = (index: number) => (field.container === "map" ? item(index) : [item(index)]);
   return {

@@ -146,7 +146,7 @@ async function serve(
   }
 }
 
-const bytesOf = ({ body = "" }: Request): Uint8Array =>
+const getBodyBytes = ({ body = "" }: Request): Uint8Array =>
   typeof body === "string" ? Buffer.from(body) : body;
 
 interface MeasureOptions {
@@ -167,8 +167,8 @@ export async function measure(
   const ctx = createServerContext(validationThread);
   const requests = build(sizeBytes);
   const request = requests.pop()!;
-  for (const earlier of requests.splice(0)) await serve(ctx, earlier, bytesOf(earlier));
-  const body = bytesOf(request);
+  for (const earlier of requests.splice(0)) await serve(ctx, earlier, getBodyBytes(earlier));
+  const body = getBodyBytes(request);
   onReady?.();
 
   const startMs = cpuTimeMs();

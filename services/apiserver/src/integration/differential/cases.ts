@@ -116,7 +116,7 @@ export function classify(
     }
   }
   return {
-    kind: kindOf(left, upstream, flotilla),
+    kind: classifyDifference(left, upstream, flotilla),
     allowed: [...allowed],
     differences: left,
     upstream,
@@ -124,7 +124,7 @@ export function classify(
   };
 }
 
-function kindOf(
+function classifyDifference(
   found: readonly string[],
   upstream: ApiResponse,
   flotilla: ApiResponse,

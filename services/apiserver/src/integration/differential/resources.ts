@@ -6,7 +6,7 @@ export const NAMESPACE = "apidiff";
 /** Limits use a separate namespace, since they would mutate the pods of other cases. */
 const LIMITS = "apidiff-limits";
 const LIMITED = "apidiff-limited";
-const namespaceOf = (kind: string): string =>
+const chooseNamespace = (kind: string): string =>
   kind === "LimitRange" || kind === "ResourceQuota" ? LIMITS : NAMESPACE;
 
 export interface Resource {
@@ -30,7 +30,7 @@ export async function discover(client: Client): Promise<Map<string, Resource>> {
     for (const { name, kind, namespaced, verbs } of resources) {
       if (name.includes("/") || !verbs.includes("create")) continue;
       found.set(`${groupVersion}/${kind}`, {
-        path: `${base}${namespaced ? `/namespaces/${namespaceOf(kind)}` : ""}/${name}`,
+        path: `${base}${namespaced ? `/namespaces/${chooseNamespace(kind)}` : ""}/${name}`,
       });
     }
   };

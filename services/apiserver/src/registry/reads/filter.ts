@@ -47,7 +47,7 @@ export function createFilter(
     prefix,
     key: only !== undefined && (namespace !== "" || !def.namespaced) ? prefix + only : undefined,
     empty,
-    lookup: lookupOf(def, labels, fields),
+    lookup: chooseLookup(def, labels, fields),
     matches(entry) {
       if (!entry.key.startsWith(prefix)) return false;
       if (empty) return true;
@@ -61,7 +61,7 @@ export function createFilter(
   };
 }
 
-function lookupOf(
+function chooseLookup(
   def: ResourceDefinition,
   labels: LabelMatcher,
   fields: FieldMatcher,

@@ -40,7 +40,7 @@ export async function list(
   def: ResourceDefinition,
 ): Promise<Extract<Reply, { type: "list" }>> {
   const filter = createFilter(def, call.info.namespace, "", call.query);
-  const plan = await planOf(ctx, def, call.query, filter);
+  const plan = await planList(ctx, def, call.query, filter);
   const cache = getCache(ctx, def);
   // The cache can also serve a past revision, if no object of this resource has changed since.
   const isCached = () =>
@@ -83,7 +83,7 @@ function tooOld(filter: Filter, plan: Plan): ApiError {
   return error;
 }
 
-async function planOf(
+async function planList(
   ctx: ServerContext,
   def: ResourceDefinition,
   query: URLSearchParams,

@@ -35,7 +35,7 @@ export async function watch(
   call: Call,
   def: ResourceDefinition,
 ): Promise<Reply> {
-  const plan = await planOf(ctx, call, def);
+  const plan = await planWatch(ctx, call, def);
   return {
     type: "watch",
     definition: def,
@@ -43,7 +43,7 @@ export async function watch(
   };
 }
 
-async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Plan> {
+async function planWatch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Plan> {
   const { query } = call;
   const sendInitial = query.get("sendInitialEvents");
   const seconds = readInteger(query, "timeoutSeconds") ?? 0;
@@ -206,7 +206,7 @@ function startWatch(
         sink.flush();
       });
     }
-    unsubscribe = cache.subscribe(from, onChange, scopeOf(plan.filter));
+    unsubscribe = cache.subscribe(from, onChange, getScope(plan.filter));
   } catch (error) {
     unsubscribeInterrupted();
     if (!isApiError(error)) throw error;
@@ -238,7 +238,7 @@ function startWatch(
   return stop;
 }
 
-function scopeOf({ key, lookup }: Filter): Scope | undefined {
+function getScope({ key, lookup }: Filter): Scope | undefined {
   if (key !== undefined) return { key };
   return lookup && "nodeName" in lookup ? lookup : undefined;
 }

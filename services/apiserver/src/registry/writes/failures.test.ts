@@ -9,13 +9,13 @@ const SERVICES = "/api/v1/namespaces/ns/services";
 const APPLY = "application/apply-patch+yaml";
 const MERGE = "application/merge-patch+json";
 
-const portsOf = (count: number) =>
+const createPorts = (count: number) =>
   Array.from({ length: count }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
 const service = (name: string, spec: object = {}, metadata: object = {}) => ({
   kind: "Service",
   apiVersion: "v1",
   metadata: { name, namespace: "ns", ...metadata },
-  spec: { type: "NodePort", ports: portsOf(2), ...spec },
+  spec: { type: "NodePort", ports: createPorts(2), ...spec },
 });
 
 /**
@@ -39,7 +39,7 @@ async function setup() {
     SERVICES,
     service("one", { ports: [{ port: 1, nodePort: 30_001 }] }),
   );
-  await fixture.request("POST", SERVICES, service("two", { ports: portsOf(1) }));
+  await fixture.request("POST", SERVICES, service("two", { ports: createPorts(1) }));
   return { ...fixture, late };
 }
 
@@ -74,11 +74,11 @@ const lateRejection = ({ late }: Setup) => {
 const nothing = () => {};
 
 const THREE = service("three");
-const LARGE = service("three", { ports: portsOf(150) });
+const LARGE = service("three", { ports: createPorts(150) });
 const TAKEN = service("three", { ports: [{ port: 1, nodePort: 30_001 }] });
-const GROWN = service("two", { ports: portsOf(3) });
+const GROWN = service("two", { ports: createPorts(3) });
 const CLASHING = service("two", {
-  ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }],
+  ports: [...createPorts(1), { name: "x", port: 9, nodePort: 30_001 }],
 });
 const RIVAL = { ...service("three", { clusterIP: "None", type: "ClusterIP" }) };
 
@@ -236,7 +236,10 @@ test("a conflict releases what was reserved for the old version", async () => {
     store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }),
   )(w);
   assert.match(
-    await w.request("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }),
+    await w.request("PUT", `${SERVICES}/two`, {
+      ...two,
+      spec: { ...two.spec, ports: createPorts(3) },
+    }),
     /^Conflict/,
   );
   assert.deepEqual(w.reserved(), before);
@@ -249,8 +252,8 @@ test("a write that is retried after a conflict is charged once", async () => {
     store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }),
   )(w);
   assert.equal(
-    (await w.request("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports
-      .length,
+    (await w.request("PATCH", `${SERVICES}/two`, { spec: { ports: createPorts(3) } }, MERGE)).spec
+      .ports.length,
     3,
   );
   const { quota, ports } = w.reserved();

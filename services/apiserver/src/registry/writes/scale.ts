@@ -38,7 +38,7 @@ const SCALE = { schema, group, version, kind };
  */
 const NO_REPLICAS = -(2 ** 31);
 
-const replicasOf = (scale: KubeObject) =>
+const getReplicas = (scale: KubeObject) =>
   (scale["spec"] as { replicas?: number } | undefined)?.replicas;
 
 /** Handles get, update and patch of …/scale, which exposes an object as an autoscaling/v1 Scale. */
@@ -58,7 +58,9 @@ export async function scale(
       call.info.name,
       call.query.get("resourceVersion"),
     ).catch((error) => {
-      throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
+      throw isNotFound(error) && !def.custom
+        ? notFound(toScaleResource(def), call.info.name)
+        : error;
     });
     const problem = view.whyUnreadable?.(entry.object);
     if (problem) {
@@ -71,7 +73,7 @@ export async function scale(
 
   const isApply = mediaType(call.contentType) === APPLY;
   const options = writeOptions(call, isApply);
-  const change = await changeOf(ctx, call, def, options);
+  const change = await readChange(ctx, call, def, options);
 
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object
   // to which it belongs.
@@ -85,7 +87,7 @@ export async function scale(
     // An apply would conflict with this placeholder.
     if (!isApply && view.whyUnreadable?.(current)) currentScale["spec"] = { replicas: NO_REPLICAS };
     const desired = change(currentScale);
-    if (def.custom && replicasOf(desired) === NO_REPLICAS) {
+    if (def.custom && getReplicas(desired) === NO_REPLICAS) {
       throw apiError(
         "BadRequest",
         `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`,
@@ -110,7 +112,7 @@ export async function scale(
 /** Returns the desired Scale, with its managers, for the current one. */
 type Change = (current: KubeObject) => KubeObject;
 
-async function changeOf(
+async function readChange(
   ctx: ServerContext,
   call: Call,
   def: ResourceDefinition,
@@ -150,7 +152,7 @@ async function changeOf(
   return (current) => {
     const desired = cloneJson(next(current));
     // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.
-    if (replicasOf(desired) === 0) desired["spec"] = {};
+    if (getReplicas(desired) === 0) desired["spec"] = {};
     trackManagedFields(scales, desired, current, written());
     return desired;
   };
@@ -169,15 +171,15 @@ function checkScale(
   const { name = "", uid } = scale.metadata;
   const errors = new FieldErrors();
   validateMeta(scales, scale.metadata, errors);
-  nonNegative("spec.replicas", replicasOf(scale), errors);
+  nonNegative("spec.replicas", getReplicas(scale), errors);
   if (!errors.empty) throw invalidError(SCALE.group, SCALE.kind, name, errors);
   if (verb === "patch" && uid && uid !== current.metadata.uid) {
-    throw conflict(scaleOf(def), name, describeMismatch("UID", uid, current.metadata.uid!));
+    throw conflict(toScaleResource(def), name, describeMismatch("UID", uid, current.metadata.uid!));
   }
 }
 
 /** Names the subresource for error messages. */
-const scaleOf = ({ group, resource }: ResourceDefinition) => ({
+const toScaleResource = ({ group, resource }: ResourceDefinition) => ({
   group,
   resource: `${resource}/scale`,
 });

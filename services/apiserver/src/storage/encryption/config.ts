@@ -61,7 +61,7 @@ export function parseEncryptionConfig(text: string, random: Random): Rule[] {
     return {
       resources: resources as string[],
       providers: providers.flatMap((one, j) =>
-        providersOf(`${field}.providers[${j}]`, one ?? {}, random),
+        parseProviders(`${field}.providers[${j}]`, one ?? {}, random),
       ),
     };
   });
@@ -104,7 +104,7 @@ function checkNoDuplicates(rules: readonly Rule[]): void {
   }
 }
 
-function providersOf(
+function parseProviders(
   field: string,
   one: NonNullable<NonNullable<Document["resources"]>[number]["providers"]>[number],
   random: Random,
@@ -135,11 +135,11 @@ function providersOf(
         `${at}.name: Invalid value: ${JSON.stringify(key)}: key name must not contain ':'`,
       );
     }
-    return kind.make(key, secretOf(`${at}.secret`, secret, kind.lengths), random);
+    return kind.make(key, decodeSecret(`${at}.secret`, secret, kind.lengths), random);
   });
 }
 
-function secretOf(field: string, secret: unknown, lengths: readonly number[]): Buffer {
+function decodeSecret(field: string, secret: unknown, lengths: readonly number[]): Buffer {
   if (typeof secret !== "string" || secret === "") {
     throw new Error(`${field}: Required value: a base64-encoded secret is required`);
   }

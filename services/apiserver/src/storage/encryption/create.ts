@@ -28,7 +28,7 @@ export function createEncryption(
   config: EncryptionConfig | undefined,
 ): Encryption | undefined {
   if (!config) return undefined;
-  const transformer = new Transformer(parseEncryptionConfig(config.text, random), groupResourceOf);
+  const transformer = new Transformer(parseEncryptionConfig(config.text, random), toGroupResource);
   const reload = new FileReload(clock, [config.path], [config.text], {
     use([text = ""]) {
       transformer.replace(parseEncryptionConfig(text, random));
@@ -48,7 +48,7 @@ export function createEncryption(
  * Maps the resource segment of an etcd key to its group and resource. For custom resources it
  * contains the group. Unknown names without a group are assigned to the core group.
  */
-function groupResourceOf(storageResource: string): GroupResource {
+function toGroupResource(storageResource: string): GroupResource {
   for (const { storage } of BUILTIN_RESOURCES) {
     if (storage?.resource === storageResource) {
       return { group: storage.group, resource: storage.resource };

@@ -12,7 +12,7 @@ const groupResources: Record<string, { group: string; resource: string }> = {
   deployments: { group: "apps", resource: "deployments" },
   "example.com/widgets": { group: "example.com", resource: "widgets" },
 };
-const groupResourceOf = (storageResource: string) => groupResources[storageResource]!;
+const toGroupResource = (storageResource: string) => groupResources[storageResource]!;
 const config = (resources: string[], ...providers: unknown[]) =>
   JSON.stringify({
     kind: "EncryptionConfiguration",
@@ -24,7 +24,7 @@ const aesgcm = (...keys: [string, number][]) => ({
 });
 const identity = { identity: {} };
 const transformer = (text: string) =>
-  new Transformer(parseEncryptionConfig(text, random), groupResourceOf);
+  new Transformer(parseEncryptionConfig(text, random), toGroupResource);
 const KEY = `${resourcePrefix("secrets", "default")}a`;
 const VALUE = Buffer.from('{"kind":"Secret"}');
 

@@ -24,7 +24,7 @@ const NODE: NodeFacts = {
   mountBinary: "/bin/mount",
 };
 
-function specOf(
+function buildSpec(
   security: DeepPartial<LinuxContainerSecurityContext> = {},
   more: Partial<SpecInput> = {},
 ): Spec {
@@ -67,7 +67,7 @@ const mountAt = ({ mounts }: Spec, path: string) =>
   mounts.findLast(({ destination }) => destination === path);
 
 test("a container gets its process, the pod's namespaces, and containerd's default mounts", () => {
-  const spec = specOf();
+  const spec = buildSpec();
   const { capabilities, ...process } = spec.process;
   assert.deepEqual(process, {
     terminal: false,
@@ -106,23 +106,23 @@ test("a container gets its process, the pod's namespaces, and containerd's defau
 });
 
 test("only unprivileged containers on cgroup v2 get a cgroup namespace", () => {
-  assert.ok(!namespaces(specOf({ privileged: true })).includes("cgroup"));
-  assert.ok(!namespaces(specOf({}, { node: { ...NODE, cgroupV2: false } })).includes("cgroup"));
+  assert.ok(!namespaces(buildSpec({ privileged: true })).includes("cgroup"));
+  assert.ok(!namespaces(buildSpec({}, { node: { ...NODE, cgroupV2: false } })).includes("cgroup"));
 });
 
 test("a container shares the PID namespace of its pod or its node", () => {
   const pids = (spec: Spec) => namespaces(spec).filter((name) => name.startsWith("pid"));
   assert.deepEqual(
-    pids(specOf({ namespaceOptions: { pid: NamespaceMode.POD } }, { joins: ["pid"] })),
+    pids(buildSpec({ namespaceOptions: { pid: NamespaceMode.POD } }, { joins: ["pid"] })),
     ["pid=/bundle/namespace-pid"],
   );
-  assert.deepEqual(pids(specOf({ namespaceOptions: { pid: NamespaceMode.NODE } })), []);
+  assert.deepEqual(pids(buildSpec({ namespaceOptions: { pid: NamespaceMode.NODE } })), []);
 });
 
 test("a privileged container gets the runtime's own capabilities, a writable /sys, and no masks or seccomp", () => {
   const node = { ...NODE, capabilities: ["chown", "sys_admin"] };
   const seccomp = { profileType: SecurityProfile_ProfileType.RuntimeDefault };
-  const spec = specOf(
+  const spec = buildSpec(
     { privileged: true, maskedPaths: ["/proc/kcore"], readonlyPaths: ["/proc/sys"], seccomp },
     { node },
   );
@@ -132,21 +132,21 @@ test("a privileged container gets the runtime's own capabilities, a writable /sy
     [[], [], undefined, undefined],
   );
   assert.ok(mountAt(spec, "/sys")?.options.includes("rw"));
-  assert.deepEqual(specOf({}, { node }).process.capabilities.bounding, ["CAP_CHOWN"]);
+  assert.deepEqual(buildSpec({}, { node }).process.capabilities.bounding, ["CAP_CHOWN"]);
 });
 
 test("device files that root creates in /dev or in the root file system are unusable", () => {
-  assert.ok(mountAt(specOf(), "/dev")?.options.includes("nodev"));
-  assert.ok(specOf().hooks?.createContainer[0]?.args.includes("remount,bind,nodev"));
+  assert.ok(mountAt(buildSpec(), "/dev")?.options.includes("nodev"));
+  assert.ok(buildSpec().hooks?.createContainer[0]?.args.includes("remount,bind,nodev"));
   assert.ok(
-    specOf({ readonlyRootfs: true }).hooks?.createContainer[0]?.args.includes(
+    buildSpec({ readonlyRootfs: true }).hooks?.createContainer[0]?.args.includes(
       "remount,bind,nodev,ro",
     ),
   );
 });
 
 test("volumes are mounted before /proc, and a volume at /dev replaces the default mounts there", () => {
-  const { mounts } = specOf(
+  const { mounts } = buildSpec(
     {},
     { volumes: [volume("/dev"), volume("/proc/meminfo"), volume("/data", { readonly: true })] },
   );
@@ -159,7 +159,7 @@ test("volumes are mounted before /proc, and a volume at /dev replaces the defaul
 
 test("rootfsPropagation follows the mount propagation of the volumes", () => {
   const of = (...all: MountPropagation[]) =>
-    specOf({}, { volumes: all.map((propagation) => volume("/a", { propagation })) });
+    buildSpec({}, { volumes: all.map((propagation) => volume("/a", { propagation })) });
   const {
     PROPAGATION_PRIVATE: none,
     PROPAGATION_HOST_TO_CONTAINER: hostToContainer,
@@ -174,7 +174,7 @@ test("rootfsPropagation follows the mount propagation of the volumes", () => {
 });
 
 test("a pod's user namespace is joined with its ID mapping", () => {
-  const spec = specOf({}, { joins: ["net", "user"], ids: { first: 65_536, length: 1000 } });
+  const spec = buildSpec({}, { joins: ["net", "user"], ids: { first: 65_536, length: 1000 } });
   assert.ok(namespaces(spec).includes("user=/bundle/namespace-user"));
   assert.deepEqual(spec.linux.uidMappings, [{ containerID: 0, hostID: 65_536, size: 1000 }]);
   assert.deepEqual(spec.linux.gidMappings, spec.linux.uidMappings);
@@ -182,7 +182,7 @@ test("a pod's user namespace is joined with its ID mapping", () => {
 
 test("a rootless node bind-mounts file systems that it can't mount, and omits unmapped GIDs", () => {
   const node = { ...NODE, inUserNamespace: true, hasOtherUsers: false };
-  const spec = specOf({ namespaceOptions: { pid: NamespaceMode.NODE } }, { node, joins: [] });
+  const spec = buildSpec({ namespaceOptions: { pid: NamespaceMode.NODE } }, { node, joins: [] });
   assert.deepEqual(
     ["/proc", "/sys", "/dev/mqueue"].map((path) => mountAt(spec, path)?.type),
     ["bind", "bind", undefined],

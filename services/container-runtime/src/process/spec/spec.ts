@@ -27,7 +27,7 @@ export function containerSpec(input: SpecInput): Spec {
     mounts: specMounts(input),
     hooks: needsNodev(input) ? { createContainer: [nodevHook(input)] } : undefined,
     linux: {
-      namespaces: namespacesOf(input),
+      namespaces: buildNamespaces(input),
       uidMappings: idMappings(ids),
       gidMappings: idMappings(ids),
       rootfsPropagation: PROPAGATION[widest ?? MountPropagation.PROPAGATION_PRIVATE],
@@ -35,7 +35,7 @@ export function containerSpec(input: SpecInput): Spec {
       readonlyPaths: security?.privileged
         ? [...input.node.readOnlyProcPaths]
         : (security?.readonlyPaths ?? []),
-      seccomp: seccompOf(input),
+      seccomp: resolveSeccomp(input),
     },
   };
 }
@@ -49,7 +49,7 @@ export const idMappings = (ids: SpecInput["ids"]): IdMapping[] | undefined =>
  */
 export function processSpec(input: ProcessInput): SpecProcess {
   const { user, terminal, args, env, cwd, security } = input;
-  const names = capabilitiesOf(input).map((name) => `CAP_${name.toUpperCase()}`);
+  const names = resolveCapabilities(input).map((name) => `CAP_${name.toUpperCase()}`);
   return {
     terminal,
     user: { uid: user.uid, gid: user.gid, additionalGids: user.groups },
@@ -61,12 +61,17 @@ export function processSpec(input: ProcessInput): SpecProcess {
   };
 }
 
-function capabilitiesOf({ security, node }: ProcessInput): readonly string[] {
+function resolveCapabilities({ security, node }: ProcessInput): readonly string[] {
   if (security?.privileged) return node.capabilities;
   return capabilitySet(security?.capabilities).filter((name) => node.capabilities.includes(name));
 }
 
-function namespacesOf({ security, node, joins, bundle }: SpecInput): Spec["linux"]["namespaces"] {
+function buildNamespaces({
+  security,
+  node,
+  joins,
+  bundle,
+}: SpecInput): Spec["linux"]["namespaces"] {
   const hasOwnPids =
     (security?.namespaceOptions?.pid ?? NamespaceMode.CONTAINER) === NamespaceMode.CONTAINER;
   return [
@@ -104,18 +109,18 @@ function nodevHook({ node, bundle, security }: SpecInput) {
   };
 }
 
-function seccompOf(input: SpecInput): Seccomp | undefined {
+function resolveSeccomp(input: SpecInput): Seccomp | undefined {
   const { security, node, seccompFile } = input;
   if (security?.privileged) return undefined;
   switch (security?.seccomp?.profileType) {
     case SecurityProfile_ProfileType.RuntimeDefault:
-      return defaultProfile(node.arch, capabilitiesOf(input));
+      return defaultProfile(node.arch, resolveCapabilities(input));
     case SecurityProfile_ProfileType.Localhost:
       return fileProfile(
         node.arch,
         security.seccomp.localhostRef,
         seccompFile,
-        capabilitiesOf(input),
+        resolveCapabilities(input),
       );
     default:
       return undefined;

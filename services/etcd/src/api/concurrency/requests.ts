@@ -33,33 +33,33 @@ export function ifCreatedAt(key: Bytes, revision: number, { yes, no = [] }: Bran
     compare: [
       {
         target: Compare_CompareTarget.CREATE,
-        key: bytesOf(key),
+        key: toBytes(key),
         targetUnion: { $case: "createRevision", value: revision },
       },
     ],
-    success: yes.map((step) => ({ request: requestOf(step) })),
-    failure: no.map((step) => ({ request: requestOf(step) })),
+    success: yes.map((step) => ({ request: toRequest(step) })),
+    failure: no.map((step) => ({ request: toRequest(step) })),
   });
 }
 
-const bytesOf = (text: Bytes): Buffer => Buffer.from(text, "latin1");
+const toBytes = (text: Bytes): Buffer => Buffer.from(text, "latin1");
 
-function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
+function toRequest(step: Step): DeepPartial<RequestOp["request"]> {
   if ("put" in step) {
     return {
       $case: "requestPut",
-      value: { key: bytesOf(step.put), value: bytesOf(step.value), lease: step.lease },
+      value: { key: toBytes(step.put), value: toBytes(step.value), lease: step.lease },
     };
   }
-  if ("get" in step) return { $case: "requestRange", value: { key: bytesOf(step.get) } };
+  if ("get" in step) return { $case: "requestRange", value: { key: toBytes(step.get) } };
   if ("delete" in step) {
-    return { $case: "requestDeleteRange", value: { key: bytesOf(step.delete) } };
+    return { $case: "requestDeleteRange", value: { key: toBytes(step.delete) } };
   }
   return {
     $case: "requestRange",
     value: {
-      key: bytesOf(step.first),
-      rangeEnd: bytesOf(getRangeEnd(step.first)),
+      key: toBytes(step.first),
+      rangeEnd: toBytes(getRangeEnd(step.first)),
       limit: 1,
       sortOrder: RangeRequest_SortOrder.ASCEND,
       sortTarget: RangeRequest_SortTarget.CREATE,

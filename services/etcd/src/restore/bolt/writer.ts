@@ -56,7 +56,7 @@ const CHUNK_BYTES = 256 << 10;
 export function* writeBolt(buckets: readonly Bucket[]): Generator<Buffer> {
   let next = ROOT_PAGE + 1;
   const plans = buckets.map((bucket) => {
-    const plan = planOf(bucket, next);
+    const plan = planPages(bucket, next);
     next = plan.root + rootPages(plan);
     return plan;
   });
@@ -73,13 +73,13 @@ export function* writeBolt(buckets: readonly Bucket[]): Generator<Buffer> {
 export function boltSize(buckets: readonly Bucket[]): number {
   let next = ROOT_PAGE + 1;
   for (const bucket of buckets) {
-    const plan = planOf(bucket, next);
+    const plan = planPages(bucket, next);
     next = plan.root + rootPages(plan);
   }
   return next * PAGE_BYTES;
 }
 
-function planOf(bucket: Bucket, first: number): Plan {
+function planPages(bucket: Bucket, first: number): Plan {
   const leaves = splitIntoPages(bucket.count, first, (i) => LEAF_ELEMENT_BYTES + bucket.size(i));
   const branches: Run[][] = [];
   for (let below = leaves; below.length > 1; below = branches.at(-1)!) {

@@ -59,8 +59,8 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   const query = {
     services,
     file: files[0],
-    ...optionsOf(params, errors),
-    pattern: await patternOf(params, errors),
+    ...parseOptions(params, errors),
+    pattern: await parsePattern(params, errors),
   };
   if (!errors.empty) {
     const texts = errors.list.map(({ field, message }) => `${field}: ${message}`);
@@ -69,7 +69,7 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   return query;
 }
 
-function optionsOf(
+function parseOptions(
   params: URLSearchParams,
   errors: FieldErrors,
 ): Omit<LogQuery, "services" | "file" | "pattern"> {
@@ -104,7 +104,7 @@ function optionsOf(
  * Compiles the pattern of a log query. Few kubelets ever need regular expressions, so the library
  * for them is only loaded here.
  */
-async function patternOf(
+async function parsePattern(
   params: URLSearchParams,
   errors: FieldErrors,
 ): Promise<LogQuery["pattern"]> {

@@ -41,7 +41,7 @@ export const portForwardHandler =
   (components: RuntimeHandlerDeps): UpgradeHandler =>
   async (call, socket, head) => {
     const isWebSocket = call.request.headers.upgrade?.toLowerCase() === "websocket";
-    const ports = isWebSocket ? portsOf(call.query) : [];
+    const ports = isWebSocket ? parsePorts(call.query) : [];
     const { id } = await findSandbox(components, call.params);
     await toRuntime(await components.workerDeps.runtime.portForward(id, ports), call, socket, head);
   };
@@ -50,7 +50,7 @@ export const portForwardHandler =
  * Returns the port numbers from the query. WebSocket clients have to send them there, because their
  * channels contain none.
  */
-function portsOf(query: URLSearchParams): number[] {
+function parsePorts(query: URLSearchParams): number[] {
   const texts = query.getAll("port").flatMap((text) => text.split(","));
   if (texts.length === 0) throw new HttpError(400, 'query parameter "port" is required');
   return texts.map((text) => {

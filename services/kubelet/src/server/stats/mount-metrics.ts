@@ -18,7 +18,7 @@ const PLUGINS = {
   secret: "secret",
 };
 
-function pluginOf(volume: Volume): string {
+function getPluginName(volume: Volume): string {
   if (volume.csi) return `kubernetes.io/csi:${volume.csi.driver}`;
   const [, plugin] = Object.entries(PLUGINS).find(([field]) => field in volume) ?? [];
   return plugin ? `kubernetes.io/${plugin}` : "N/A";
@@ -74,7 +74,7 @@ export function measuredMounter(
     pods: () => mounter.pods(),
     async setUp(pod, resolved, sources, isMounted) {
       const { uid } = pod.metadata;
-      const plugin = pluginOf(resolved.volume);
+      const plugin = getPluginName(resolved.volume);
       const state = { plugin, desired_state_of_world: true, actual_state_of_world: isMounted };
       const id = resolved.persistent?.metadata.name ?? `${uid}/${resolved.volume.name}`;
       pods.set(uid, (pods.get(uid) ?? new Map()).set(id, state));

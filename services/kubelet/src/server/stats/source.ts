@@ -159,7 +159,7 @@ export class UsageSource {
     const seconds = Math.max(0.001, (atMs - (before?.atMs ?? atMs)) / 1000);
     const now: Sample = {
       atMs,
-      cpuNs: new Map(stats.map((each) => [idOf(each), cpuOf(each)])),
+      cpuNs: new Map(stats.map((each) => [getStatsId(each), getCpuUsageNanos(each)])),
       node: this.nodeTotals(seconds),
     };
     this.last = now;
@@ -179,15 +179,15 @@ export class UsageSource {
    */
   private addToTotal(stats: readonly cri.ContainerStats[]): void {
     for (const each of stats) {
-      const before = this.counted.get(idOf(each));
-      this.totalNs += Math.max(0, cpuOf(each) - (before ? cpuOf(before) : 0));
+      const before = this.counted.get(getStatsId(each));
+      this.totalNs += Math.max(0, getCpuUsageNanos(each) - (before ? getCpuUsageNanos(before) : 0));
     }
 
     for (const [id, { attributes }] of this.counted) {
       const pod = this.deps.podCache.peek(attributes?.labels[LABEL.podUid] ?? "");
       if (!pod?.containers.some((container) => container.id === id)) this.counted.delete(id);
     }
-    for (const each of stats) this.counted.set(idOf(each), each);
+    for (const each of stats) this.counted.set(getStatsId(each), each);
   }
 
   private async pods(
@@ -215,7 +215,7 @@ export class UsageSource {
       };
       pods.set(uid, pod);
 
-      const id = idOf(each);
+      const id = getStatsId(each);
       const name = labels[LABEL.containerName] ?? each.attributes?.metadata?.name ?? "";
       const observed = latest(seen, name);
       const main = await this.processOf(id);
@@ -226,7 +226,7 @@ export class UsageSource {
         id,
         image: observed?.image ?? "",
         startedAtMs: observed?.startedAtMs ?? 0,
-        cpuNs: cpuOf(each),
+        cpuNs: getCpuUsageNanos(each),
         cpuNanoCores: rates.get(id) ?? 0,
         workingSetBytes: Number(each.memory?.workingSetBytes?.value ?? 0),
         writable: {
@@ -262,6 +262,6 @@ export class UsageSource {
   }
 }
 
-const idOf = (stats: cri.ContainerStats): string => stats.attributes?.id ?? "";
-const cpuOf = (stats: cri.ContainerStats): number =>
+const getStatsId = (stats: cri.ContainerStats): string => stats.attributes?.id ?? "";
+const getCpuUsageNanos = (stats: cri.ContainerStats): number =>
   Number(stats.cpu?.usageCoreNanoSeconds?.value ?? 0);

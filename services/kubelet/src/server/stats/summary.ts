@@ -23,7 +23,7 @@ export async function buildStatsSummary(
   onlyCpuAndMemory: boolean,
 ): Promise<object> {
   const time = rfc3339(usage.atMs);
-  const disk = onlyCpuAndMemory ? undefined : await diskOf(input.rootDirectory, time);
+  const disk = onlyCpuAndMemory ? undefined : await readDiskStats(input.rootDirectory, time);
   const cpu = cpuAt(time);
   const io = (psi: PressureStall | undefined) => (psi ? { io: { time, psi } } : {});
 
@@ -31,7 +31,7 @@ export async function buildStatsSummary(
     name: each.name,
     startTime: rfc3339(each.startedAtMs),
     cpu: cpu(each.cpuNanoCores, each.cpuNs, each.cgroup?.pressures?.cpu),
-    memory: { time, ...memoryOf([each]), psi: each.cgroup?.pressures?.memory },
+    memory: { time, ...sumMemoryStats([each]), psi: each.cgroup?.pressures?.memory },
     ...io(each.cgroup?.pressures?.io),
     ...(disk && {
       rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes },
@@ -49,8 +49,8 @@ export async function buildStatsSummary(
         sum((one) => one.cpuNanoCores),
         sum((one) => one.cpuNs),
       ),
-      memory: { time, ...memoryOf(each.containers) },
-      ...(onlyCpuAndMemory ? {} : { network: networkOf(each.interfaces, time) }),
+      memory: { time, ...sumMemoryStats(each.containers) },
+      ...(onlyCpuAndMemory ? {} : { network: buildNetworkStats(each.interfaces, time) }),
     };
   };
 
@@ -58,9 +58,9 @@ export async function buildStatsSummary(
   const podsMemory = {
     time,
     availableBytes: available,
-    ...memoryOf(usage.pods.flatMap(({ containers }) => containers)),
+    ...sumMemoryStats(usage.pods.flatMap(({ containers }) => containers)),
   };
-  const memory = usage.cgroup ? { ...podsMemory, ...memoryOf([usage]) } : podsMemory;
+  const memory = usage.cgroup ? { ...podsMemory, ...sumMemoryStats([usage]) } : podsMemory;
 
   const systemContainer = ({
     name,
@@ -105,7 +105,7 @@ const cpuAt = (time: string) => (cpuNanoCores: number, cpuNs: number, psi?: Pres
  * Returns what these containers use together. Clients expect all of these fields. If a container's
  * cgroup can't be read, only its working set is known, which then also counts as its usage.
  */
-function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(
+function sumMemoryStats<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(
   containers: readonly T[],
 ): object {
   const sum = (of: (container: T) => number | undefined) =>
@@ -119,7 +119,7 @@ function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(
   };
 }
 
-async function diskOf(path: string, time: string): Promise<object | undefined> {
+async function readDiskStats(path: string, time: string): Promise<object | undefined> {
   const { bsize, blocks, bavail, bfree, files, ffree } = await statfs(path);
   return {
     time,
@@ -132,7 +132,10 @@ async function diskOf(path: string, time: string): Promise<object | undefined> {
   };
 }
 
-function networkOf(interfaces: readonly InterfaceCounters[], time: string): object | undefined {
+function buildNetworkStats(
+  interfaces: readonly InterfaceCounters[],
+  time: string,
+): object | undefined {
   const counters = interfaces.map(({ name, received, sent }) => ({
     name,
     rxBytes: received.bytes,

@@ -35,7 +35,7 @@ export const desiredResources = (pod: Pod): AllocatedResources =>
 export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResources {
   if (isStaticPod(pod)) return desiredResources(pod); // a changed manifest leads to a new pod
   const before = (name: string) =>
-    (name === POD_LEVEL ? status : statusOf(status, name))?.resources;
+    (name === POD_LEVEL ? status : findContainerStatus(status, name))?.resources;
   return new Map(
     [...desiredResources(pod)].map(([name, requested]) => [name, before(name) ?? requested]),
   );
@@ -48,10 +48,10 @@ export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResourc
 export const mayHideResize = (pod: Pod, status: PodStatus): boolean =>
   Number(pod.metadata.generation ?? 0) > 1 &&
   [...desiredResources(pod).keys()].some(
-    (name) => name !== POD_LEVEL && !statusOf(status, name)?.resources,
+    (name) => name !== POD_LEVEL && !findContainerStatus(status, name)?.resources,
   );
 
-const statusOf = (status: PodStatus, name: string): ContainerStatus | undefined =>
+const findContainerStatus = (status: PodStatus, name: string): ContainerStatus | undefined =>
   allStatuses(status).find((s) => s.name === name);
 
 /** Returns the pod with its allocated resources in place of those in its spec. */

@@ -47,7 +47,7 @@ export class PodCgroup {
 
   async widen(target: Target, pod: Pod): Promise<void> {
     if (!this.actual) return;
-    const larger = largerOf(this.actual, podAmounts(pod.spec));
+    const larger = pickLargerResources(this.actual, podAmounts(pod.spec));
     if (!jsonEqual(larger, this.actual)) await update(target, larger);
     this.actual = larger;
   }
@@ -63,7 +63,10 @@ export class PodCgroup {
  * Returns the larger of the actual and the requested value of each resource. A resource that has
  * had no limit gets none yet, because a container's old limit may be above the pod's first one.
  */
-function largerOf(actual: PodCgroupResources, requested: PodCgroupResources): PodCgroupResources {
+function pickLargerResources(
+  actual: PodCgroupResources,
+  requested: PodCgroupResources,
+): PodCgroupResources {
   const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(
     ([name]) => name in actual.limits,
   );

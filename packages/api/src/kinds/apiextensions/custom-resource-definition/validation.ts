@@ -300,10 +300,10 @@ function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: Fiel
   const before = old.spec;
   // Names, scope and certificates may be anything until the CRD is established.
   if (isConditionTrue(old.status?.conditions, "Established")) {
-    const bundle = caBundleOf(spec);
+    const bundle = getCaBundle(spec);
     const problem = bundleProblem(bundle);
     // An existing placeholder is tolerated, since another component is expected to replace it.
-    if (problem && !bundleProblem(caBundleOf(before))) {
+    if (problem && !bundleProblem(getCaBundle(before))) {
       errors.invalid(
         "spec.conversion.webhookClientConfig.caBundle",
         bundle,
@@ -317,7 +317,7 @@ function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: Fiel
   immutable("spec.names.plural", spec.names?.plural, before.names?.plural, errors);
 }
 
-const caBundleOf = ({ conversion }: Spec): string | undefined =>
+const getCaBundle = ({ conversion }: Spec): string | undefined =>
   conversion?.strategy === "Webhook" ? conversion.webhook?.clientConfig?.caBundle : undefined;
 
 /**

@@ -24,8 +24,8 @@ export function countIndexes(text: string, completions: number): number | string
  * `countIndexes` reports them.
  */
 export function firstShared(one: string, other: string, completions: number): number | undefined {
-  const a = intervalsOf(one, completions);
-  const b = intervalsOf(other, completions);
+  const a = parseIntervals(one, completions);
+  const b = parseIntervals(other, completions);
   let i = 0;
   let j = 0;
   for (let left = a[i], right = b[j]; left && right; left = a[i], right = b[j]) {
@@ -44,7 +44,7 @@ interface Interval {
   high: number;
 }
 
-const intervalsOf = (text: string, completions: number): Interval[] =>
+const parseIntervals = (text: string, completions: number): Interval[] =>
   text
     .split(",")
     .map((part) => parseInterval(part, completions))

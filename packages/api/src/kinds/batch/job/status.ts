@@ -35,8 +35,8 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   for (const name of COUNTS) nonNegative(`status.${name}`, status[name], errors);
   validateUncounted(status, errors);
 
-  const now = conditionsOf(job);
-  const before = conditionsOf(old);
+  const now = summarizeConditions(job);
+  const before = summarizeConditions(old);
   const changed: Transition["changed"] = (...names) =>
     names.some((name) => {
       if (name in now) return now[name as keyof Conditions] !== before[name as keyof Conditions];
@@ -73,7 +73,7 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   }
 }
 
-function conditionsOf({ status }: Job): Conditions {
+function summarizeConditions({ status }: Job): Conditions {
   // A type may be in the list more than once, and then one true entry is enough.
   const isTrue = (type: string) =>
     (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");

@@ -279,9 +279,9 @@ function maskMutableFields(spec: PodSpec, before: PodSpec): PodSpec {
   const { nodeAffinity } = before.affinity ?? {};
   const isSet = Object.keys(others).length > 0 || before.affinity !== undefined;
   const affinity = isSet ? { ...others, ...(nodeAffinity ? { nodeAffinity } : {}) } : undefined;
-  const containers = withResourcesOf(spec.containers ?? [], before.containers);
+  const containers = restoreResources(spec.containers ?? [], before.containers);
   const initContainers =
-    spec.initContainers && withResourcesOf(spec.initContainers, before.initContainers ?? []);
+    spec.initContainers && restoreResources(spec.initContainers, before.initContainers ?? []);
   return {
     ...spec,
     affinity,
@@ -293,7 +293,7 @@ function maskMutableFields(spec: PodSpec, before: PodSpec): PodSpec {
   } as PodSpec;
 }
 
-const withResourcesOf = (containers: Container[], before: Container[]): Container[] =>
+const restoreResources = (containers: Container[], before: Container[]): Container[] =>
   containers.map((container, i) =>
     container.name === before[i]?.name
       ? ({ ...container, resources: before[i].resources } as Container)

@@ -82,12 +82,12 @@ function validateLabels(
 type Condition = NonNullable<
   NonNullable<CertificateSigningRequest["status"]>["conditions"]
 >[number];
-const conditionsOf = ({ status }: CertificateSigningRequest): Condition[] =>
+const getConditions = ({ status }: CertificateSigningRequest): Condition[] =>
   status?.conditions ?? [];
 
 export function validateConditions(csr: CertificateSigningRequest, errors: FieldErrors): void {
   const seen = new Set<string>();
-  for (const [i, { type, status }] of conditionsOf(csr).entries()) {
+  for (const [i, { type, status }] of getConditions(csr).entries()) {
     const at = `status.conditions[${i}]`;
     if (!type) errors.required(`${at}.type`);
     const supported = ALWAYS_TRUE.includes(type) ? ["True"] : ["False", "True", "Unknown"];
@@ -124,7 +124,7 @@ export function validateStatusChange(
   const problem = after && after !== before ? certificateProblem(after) : undefined;
   if (problem) errors.invalid("status.certificate", "<certificate data>", problem);
   const of = (object: CertificateSigningRequest, type: string) =>
-    conditionsOf(object).filter((each) => each.type === type);
+    getConditions(object).filter((each) => each.type === type);
   const forbid = (what: string, type: string) =>
     errors.forbidden(
       "status.conditions",

@@ -40,14 +40,14 @@ const WITH_OLD_MOUNT_OPTIONS = (
 ).split(" ");
 
 /** Returns the names of the volume's sources, such as "hostPath" or "csi". */
-const sourcesOf = (spec: VolumeSpec): string[] =>
+const listSources = (spec: VolumeSpec): string[] =>
   SOURCES.filter((name) => spec[name as keyof VolumeSpec] !== undefined);
 
 export function validatePersistentVolume(
   { metadata, spec = {} }: PersistentVolume,
   errors: FieldErrors,
 ): void {
-  validateModesOf(spec, "spec", errors);
+  validateSpecModes(spec, "spec", errors);
 
   const { capacity = {} } = spec;
   if (Object.keys(capacity).length === 0) errors.required("spec.capacity");
@@ -94,7 +94,7 @@ export function validatePersistentVolume(
 
   if (
     metadata.annotations?.[OLD_MOUNT_OPTIONS] !== undefined &&
-    !sourcesOf(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))
+    !listSources(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))
   ) {
     errors.forbidden(
       `metadata.annotations.${OLD_MOUNT_OPTIONS}`,
@@ -120,7 +120,7 @@ export function validateInlineVolume(spec: VolumeSpec, at: string, errors: Field
   forbid("claimRef", spec.claimRef !== undefined);
   forbid("capacity", Object.keys(spec.capacity ?? {}).length > 0);
   if (!spec.csi) errors.required(`${at}.csi`, `has to be specified ${INLINE}`);
-  validateModesOf(spec, at, errors);
+  validateSpecModes(spec, at, errors);
   const { persistentVolumeReclaimPolicy: policy, volumeMode } = spec;
   forbid(
     "persistentVolumeReclaimPolicy",
@@ -134,7 +134,11 @@ export function validateInlineVolume(spec: VolumeSpec, at: string, errors: Field
   forbid("volumeMode", isOtherMode, `may not specify volumeMode other than Filesystem ${INLINE}`);
 }
 
-function validateModesOf({ accessModes = [] }: VolumeSpec, at: string, errors: FieldErrors): void {
+function validateSpecModes(
+  { accessModes = [] }: VolumeSpec,
+  at: string,
+  errors: FieldErrors,
+): void {
   if (accessModes.length === 0) errors.required(`${at}.accessModes`);
   validateModes(accessModes, `${at}.accessModes`, errors);
 }
@@ -157,7 +161,7 @@ function validateAttributesClass(
 }
 
 function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volume = ""): void {
-  const [first, ...others] = sourcesOf(spec);
+  const [first, ...others] = listSources(spec);
   if (first === undefined) return errors.required(at, "must specify a volume type");
   const source = spec[first as keyof VolumeSpec];
   if (first === "iscsi" && spec.iscsi) {
@@ -273,7 +277,7 @@ export function validatePersistentVolumeUpdate(
   errors: FieldErrors,
 ): void {
   const source = (of: VolumeSpec = {}) =>
-    Object.fromEntries(sourcesOf(of).map((name) => [name, of[name as keyof VolumeSpec]]));
+    Object.fromEntries(listSources(of).map((name) => [name, of[name as keyof VolumeSpec]]));
 
   const before = source(old.spec);
   const now = source(spec);
@@ -323,7 +327,7 @@ const BETA_LABELS = new Map([
 
 type Affinity = NonNullable<VolumeSpec["nodeAffinity"]>;
 
-const expressionsOf = (affinity: Affinity | undefined) =>
+const listExpressions = (affinity: Affinity | undefined) =>
   (affinity?.required?.nodeSelectorTerms ?? []).flatMap(
     ({ matchExpressions = [] }) => matchExpressions,
   );
@@ -334,8 +338,8 @@ const expressionsOf = (affinity: Affinity | undefined) =>
  */
 function withRenamedLabels(old: Affinity, updated: Affinity | undefined): Affinity {
   const copy = cloneJson(old);
-  const requested = expressionsOf(updated);
-  expressionsOf(copy).forEach((expression, index) => {
+  const requested = listExpressions(updated);
+  listExpressions(copy).forEach((expression, index) => {
     const renamed = BETA_LABELS.get(expression.key);
     if (renamed !== undefined && renamed === requested[index]?.key) expression.key = renamed;
   });

@@ -11,7 +11,7 @@ type Annotations = Readonly<Record<string, string>>;
 type Profile = NonNullable<NonNullable<Container["securityContext"]>["appArmorProfile"]>;
 
 /** Returns the profile that an annotation means, or undefined if it has no valid value. */
-function profileOf(value: string): Profile | undefined {
+function parseProfile(value: string): Profile | undefined {
   if (value === "unconfined") return { type: "Unconfined" };
   if (value === "runtime/default") return { type: "RuntimeDefault" };
   const path = value.startsWith(LOCALHOST) ? value.slice(LOCALHOST.length) : "";
@@ -25,7 +25,7 @@ function profileOf(value: string): Profile | undefined {
  */
 function isOutdated(value: string, container: Container, spec: PodSpec): boolean {
   if (container.securityContext?.appArmorProfile) return false;
-  const profile = profileOf(value);
+  const profile = parseProfile(value);
   return profile === undefined || !jsonEqual(profile, spec.securityContext?.appArmorProfile);
 }
 
@@ -57,7 +57,7 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
   if (spec.os?.name === "windows") return;
   for (const container of listContainers(spec)) {
     const value = annotations[APP_ARMOR_PREFIX + container.name];
-    const profile = value === undefined ? undefined : profileOf(value);
+    const profile = value === undefined ? undefined : parseProfile(value);
     if (value !== undefined && profile && isOutdated(value, container, spec)) {
       container.securityContext = { ...container.securityContext, appArmorProfile: profile };
     }

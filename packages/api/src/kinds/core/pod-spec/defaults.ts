@@ -40,7 +40,7 @@ export function defaultPodSpec(spec: PodSpec): void {
 }
 
 function defaultContainer(container: Container): void {
-  container.imagePullPolicy ||= pullPolicyOf(container.image);
+  container.imagePullPolicy ||= getDefaultPullPolicy(container.image);
   container.terminationMessagePath ||= "/dev/termination-log";
   container.terminationMessagePolicy ||= "File";
   for (const port of container.ports ?? []) port.protocol ||= "TCP";
@@ -80,7 +80,7 @@ const MAX_NAME = 255;
  * Returns the default pull policy. An image with the tag "latest", or with no tag, is always
  * pulled, because that tag moves. A digest without a tag is immutable.
  */
-function pullPolicyOf(image = ""): "Always" | "IfNotPresent" {
+function getDefaultPullPolicy(image = ""): "Always" | "IfNotPresent" {
   if (image.length > MAX_NAME || !IMAGE.test(image)) return "IfNotPresent";
   const [name = "", digest] = image.split("@");
   const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
@@ -118,7 +118,7 @@ function defaultVolume(volume: Volume): void {
   // wrong guess then.
   if (volume.image) {
     volume.image.pullPolicy ||= volume.image.reference
-      ? pullPolicyOf(volume.image.reference)
+      ? getDefaultPullPolicy(volume.image.reference)
       : "IfNotPresent";
   }
 

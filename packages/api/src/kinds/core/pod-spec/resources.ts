@@ -96,8 +96,8 @@ export function podQosClass(spec: PodSpec): QosClass {
     const requests = resources?.requests ?? {};
     const limits = resources?.limits ?? {};
     for (const name of ["cpu", "memory"]) {
-      const request = nanosOf(requests[name]);
-      const limit = nanosOf(limits[name]);
+      const request = parseNanos(requests[name]);
+      const limit = parseNanos(limits[name]);
       if (request > 0n || limit > 0n) any = true;
       if (limit === 0n || (requests[name] !== undefined && request !== limit)) guaranteed = false;
     }
@@ -106,4 +106,4 @@ export function podQosClass(spec: PodSpec): QosClass {
   return guaranteed ? "Guaranteed" : "Burstable";
 }
 
-const nanosOf = (text: string | undefined): bigint => (text ? parseQuantity(text).nanos : 0n);
+const parseNanos = (text: string | undefined): bigint => (text ? parseQuantity(text).nanos : 0n);

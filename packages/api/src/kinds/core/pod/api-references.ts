@@ -1,6 +1,6 @@
 import type { Pod, PodSpec, Volume } from "../types.ts";
 
-const containersOf = ({ initContainers = [], containers, ephemeralContainers = [] }: PodSpec) => [
+const listContainers = ({ initContainers = [], containers, ephemeralContainers = [] }: PodSpec) => [
   ...initContainers,
   ...(containers ?? []),
   ...ephemeralContainers,
@@ -11,7 +11,7 @@ const given = (names: (string | undefined)[]): string[] =>
 
 /** Returns the names of all Secrets to which a pod refers. */
 export function listSecretNames(spec: PodSpec): string[] {
-  const containers = containersOf(spec);
+  const containers = listContainers(spec);
   return given([
     ...(spec.imagePullSecrets ?? []).map(({ name }) => name),
     ...containers.flatMap(({ envFrom = [] }) => envFrom.map(({ secretRef }) => secretRef?.name)),
@@ -38,7 +38,7 @@ export function listSecretNames(spec: PodSpec): string[] {
 
 /** Returns the names of all ConfigMaps to which a pod refers. */
 export function listConfigMapNames(spec: PodSpec): string[] {
-  const containers = containersOf(spec);
+  const containers = listContainers(spec);
   return given([
     ...containers.flatMap(({ envFrom = [] }) =>
       envFrom.map(({ configMapRef }) => configMapRef?.name),
@@ -64,10 +64,10 @@ export function referencesOfStaticPod({ spec }: Pod): string | undefined {
   if (listSecretNames(spec).length > 0) return "secrets";
   if (listConfigMapNames(spec).length > 0) return "configmaps";
   if ((spec.resourceClaims ?? []).length > 0) return "resourceclaims";
-  return (spec.volumes ?? []).map(referenceOf).find((reference) => reference !== undefined);
+  return (spec.volumes ?? []).map(describeReference).find((reference) => reference !== undefined);
 }
 
-function referenceOf(volume: Volume): string | undefined {
+function describeReference(volume: Volume): string | undefined {
   if (volume.configMap) return "configmaps (via configmap volumes)";
   if (volume.secret) return "secrets (via secret volumes)";
   if (volume.csi) return "csidrivers (via CSI volumes)";

@@ -12,7 +12,7 @@ interface Term {
 }
 
 export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
-  for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of termsOf(spec)) {
+  for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of listTerms(spec)) {
     if (!labelSelector) continue;
     const requirements = (keys: readonly string[], operator: string) =>
       keys.flatMap((key) =>
@@ -28,7 +28,7 @@ export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
   }
 }
 
-function termsOf({ topologySpreadConstraints = [], affinity }: PodSpec): Term[] {
+function listTerms({ topologySpreadConstraints = [], affinity }: PodSpec): Term[] {
   const affinities = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((of) => [
     ...(of?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
     ...(of?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(

@@ -29,11 +29,11 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
       spec[list] = requested;
     } else if (before.length > 0) {
       spec[list] = zip(requested, before).map(([expected, c]) =>
-        withMembersOf(expected, c, ["resources", "resizePolicy"]),
+        replaceMembers(expected, c, ["resources", "resizePolicy"]),
       );
     }
   }
-  pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
+  pod.spec = replaceMembers(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);
   pod.status = old.status;
 }
@@ -43,7 +43,7 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
  * request.
  */
 export function keepMetadata(pod: Pod, old: Pod): void {
-  pod.metadata = withMembersOf(old.metadata, pod.metadata, [
+  pod.metadata = replaceMembers(old.metadata, pod.metadata, [
     "labels",
     "annotations",
     "finalizers",
@@ -55,7 +55,7 @@ export function keepMetadata(pod: Pod, old: Pod): void {
  * Returns a copy of `base` whose named members are those of `source`. They are missing if `source`
  * doesn't have them.
  */
-function withMembersOf<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
+function replaceMembers<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
   const copy = { ...base };
   for (const name of names) {
     if (source[name] === undefined) {

@@ -65,7 +65,7 @@ const hasNodePorts = ({ type }: Spec): boolean => type === "NodePort" || type ==
 
 /** A port that has kept its name keeps its node port, too, even if its number has changed. */
 function keepNodePorts(spec: Spec, before: Spec): void {
-  const now = new Set(nodePortsOf(spec));
+  const now = new Set(listNodePorts(spec));
   const allocated = new Map(
     (before.ports ?? []).map(({ name = "", nodePort }) => [name, nodePort]),
   );
@@ -107,8 +107,8 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
   if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy) {
     delete spec.ipFamilyPolicy;
   }
-  const allocated = new Set(nodePortsOf(before));
-  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => allocated.has(port))) {
+  const allocated = new Set(listNodePorts(before));
+  if (lost(hasNodePorts) && listNodePorts(spec).every((port) => allocated.has(port))) {
     for (const port of spec.ports ?? []) delete port.nodePort;
   }
   if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) {
@@ -130,5 +130,5 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
 }
 
 const isLoadBalancer = ({ type }: Spec): boolean => type === "LoadBalancer";
-const nodePortsOf = ({ ports }: Spec): number[] =>
+const listNodePorts = ({ ports }: Spec): number[] =>
   (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);

@@ -3,15 +3,15 @@ import { test } from "node:test";
 import type { Service } from "../types.ts";
 import { serviceWarnings } from "./warnings.ts";
 
-const warningsOf = (spec: Service["spec"]) => serviceWarnings({ metadata: {}, spec });
+const listWarnings = (spec: Service["spec"]) => serviceWarnings({ metadata: {}, spec });
 
 test("a service without deprecated or ignored fields gets no warning", () => {
   assert.deepEqual(
-    warningsOf({ type: "ClusterIP", clusterIP: "None", sessionAffinity: "None" }),
+    listWarnings({ type: "ClusterIP", clusterIP: "None", sessionAffinity: "None" }),
     [],
   );
   assert.deepEqual(
-    warningsOf({
+    listWarnings({
       type: "LoadBalancer",
       clusterIP: "10.96.0.7",
       loadBalancerIP: "1.2.3.4",
@@ -23,7 +23,7 @@ test("a service without deprecated or ignored fields gets no warning", () => {
 
 test("externalIPs is deprecated", () => {
   assert.deepEqual(
-    warningsOf({ type: "ClusterIP", clusterIP: "10.96.0.7", externalIPs: ["1.2.3.4"] }),
+    listWarnings({ type: "ClusterIP", clusterIP: "10.96.0.7", externalIPs: ["1.2.3.4"] }),
     ["spec.externalIPs is deprecated and may no longer be implemented in some clusters"],
   );
 });
@@ -36,7 +36,7 @@ test("fields that a headless service ignores cause warnings", () => {
     externalIPs: ["1.2.3.4"],
     sessionAffinity: "ClientIP",
   };
-  assert.deepEqual(warningsOf(spec), [
+  assert.deepEqual(listWarnings(spec), [
     "spec.loadBalancerIP is ignored for headless services",
     "spec.externalIPs is ignored for headless services",
     "spec.SessionAffinity is ignored for headless services",
@@ -44,11 +44,11 @@ test("fields that a headless service ignores cause warnings", () => {
 });
 
 test("externalName applies only to ExternalName services, and externalIPs doesn't apply to them", () => {
-  assert.deepEqual(warningsOf({ type: "ClusterIP", externalName: "x.com" }), [
+  assert.deepEqual(listWarnings({ type: "ClusterIP", externalName: "x.com" }), [
     'spec.externalName is ignored when spec.type is not "ExternalName"',
   ]);
   assert.deepEqual(
-    warningsOf({ type: "ExternalName", externalName: "x.com", externalIPs: ["1.2.3.4"] }),
+    listWarnings({ type: "ExternalName", externalName: "x.com", externalIPs: ["1.2.3.4"] }),
     ['spec.externalIPs is ignored when spec.type is "ExternalName"'],
   );
 });

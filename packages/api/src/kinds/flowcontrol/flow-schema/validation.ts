@@ -96,7 +96,7 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
       if (other === member || !subject[other]) continue;
       errors.forbidden(
         `${at}.${other}`,
-        `${other} is forbidden when subject kind is not '${kindOf(other)}'`,
+        `${other} is forbidden when subject kind is not '${toKindName(other)}'`,
       );
     }
   }
@@ -211,7 +211,7 @@ function urlProblem(url: string): string | undefined {
 }
 
 /** The inverse of KINDS: each field is named after its kind. */
-const kindOf = (member: string): string => member.charAt(0).toUpperCase() + member.slice(1);
+const toKindName = (member: string): string => member.charAt(0).toUpperCase() + member.slice(1);
 
 function validateVerbs(verbs: readonly string[] = [], field: string, errors: FieldErrors): void {
   validateNames(verbs, field, "verbs must contain at least one value", "verbs", errors);

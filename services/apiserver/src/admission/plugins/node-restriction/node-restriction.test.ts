@@ -130,20 +130,20 @@ check(
   "",
 );
 const STATUS: What = { ...PODS, operation: "UPDATE", subresource: "status" };
-const statusOf = (status: object) => ({ ...pod("w1"), status });
+const createPodWithStatus = (status: object) => ({ ...pod("w1"), status });
 const claimed = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "theirs" }] };
 check(
   "a resource claim in the status of its pod",
   STATUS,
-  statusOf(claimed),
-  statusOf({}),
+  createPodWithStatus(claimed),
+  createPodWithStatus({}),
   /cannot update resource claim statues/,
 );
 check(
   "status of its pod with a claim",
   STATUS,
-  statusOf({ ...claimed, phase: "Running" }),
-  statusOf(claimed),
+  createPodWithStatus({ ...claimed, phase: "Running" }),
+  createPodWithStatus(claimed),
   "",
 );
 const extended = {
@@ -152,8 +152,8 @@ const extended = {
 check(
   "an extended claim in the status of its pod",
   STATUS,
-  statusOf(extended),
-  statusOf({}),
+  createPodWithStatus(extended),
+  createPodWithStatus({}),
   /cannot update extended resource claim status/,
 );
 check(

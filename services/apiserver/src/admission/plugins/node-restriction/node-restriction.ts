@@ -180,12 +180,12 @@ function checkCertificateRequest({ attributes, object, node, reject }: NodeWrite
     return;
   }
   const pem = Buffer.from(request ?? "", "base64").toString();
-  if (commonNameOf(pem, reject) !== NODE_USER + node) {
+  if (parseCommonName(pem, reject) !== NODE_USER + node) {
     reject(`can only create a node CSR with CN=${NODE_USER}${node}`);
   }
 }
 
-function commonNameOf(pem: string, reject: NodeWrite["reject"]): string | undefined {
+function parseCommonName(pem: string, reject: NodeWrite["reject"]): string | undefined {
   if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----")) {
     reject("unable to parse csr: PEM block type must be CERTIFICATE REQUEST");
   }

@@ -48,7 +48,7 @@ function checkAudience(
 ): void {
   if (audiences.length > 1) reject("node may only request 0 or 1 audiences");
   const [audience = ""] = audiences;
-  if (audiencesOf(store, attributes.namespace, pod).includes(audience)) return;
+  if (listAudiences(store, attributes.namespace, pod).includes(audience)) return;
   const { user, namespace, name } = attributes;
   const requested = buildCheckAttributes(user, "request-serviceaccounts-token-audience", {
     resource: audience,
@@ -64,7 +64,7 @@ function checkAudience(
  * Returns the audiences of the tokens that a pod gets: in projected volumes, and for the CSI
  * drivers of its other volumes.
  */
-function audiencesOf(store: CacheReader, namespace: string, { metadata, spec }: Pod): string[] {
+function listAudiences(store: CacheReader, namespace: string, { metadata, spec }: Pod): string[] {
   return (spec?.volumes ?? []).flatMap(
     ({ name, projected, csi, ephemeral, persistentVolumeClaim }) => {
       const tokens = (projected?.sources ?? [])
@@ -72,7 +72,7 @@ function audiencesOf(store: CacheReader, namespace: string, { metadata, spec }: 
         .filter((token) => token !== undefined && token !== null);
       const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
       const driver =
-        csi?.driver ?? (claim === undefined ? undefined : driverOf(store, namespace, claim));
+        csi?.driver ?? (claim === undefined ? undefined : findDriver(store, namespace, claim));
       const requests =
         driver === undefined
           ? []
@@ -82,7 +82,7 @@ function audiencesOf(store: CacheReader, namespace: string, { metadata, spec }: 
   );
 }
 
-function driverOf(store: CacheReader, namespace: string, claim: string): string | undefined {
+function findDriver(store: CacheReader, namespace: string, claim: string): string | undefined {
   const volume = cachedObject(store, "persistentvolumeclaims", namespace, claim)?.spec?.volumeName;
   return volume
     ? cachedObject(store, "persistentvolumes", "", volume)?.spec?.csi?.driver
