@@ -138,7 +138,7 @@ async function readApplication(
   return objects;
 }
 
-/** This is the check's only connection to the user's cluster. */
+/** Reads objects from the user's cluster. The check has no other connection to that API server. */
 async function readSource(
   source: ClusterAccess,
   { clock }: AppDeps,

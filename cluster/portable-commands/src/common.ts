@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 
-/** Adds the options that every command has. */
+/** Adds the options that select a cluster and the output format. */
 export function common(command: Command): Command {
   return command
     .option(

@@ -51,7 +51,7 @@ export interface StoredImage extends ProcessImage {
 }
 
 /**
- * Normalizes a reference as Docker does: a missing tag means "latest", and the docker.io prefixes
+ * Returns the short form of a reference: a missing tag means "latest", and the docker.io prefixes
  * are dropped.
  */
 export function normalizeImage(reference: string): string {

@@ -108,7 +108,7 @@ const KUBEADM_POLL_INTERVAL_MS = 500;
 /**
  * Manages the lifecycle of one cluster for the control API. It runs one command at a time, gives each
  * one a gate, and resumes after a crash. `bring-up.ts` has the steps of `flotilla up`, and
- * `operations/` has everything that erases data.
+ * `operations/` has the operations that must pass the gate.
  */
 export class Daemon {
   readonly deps: DaemonDeps;

@@ -3,7 +3,7 @@ import type { ApplicationHealth } from "@flotilla/exercises/drills/view.ts";
 import { listEntries, type Table } from "@flotilla/recording";
 import { type App, buildApps, countEndpoints } from "../workloads/apps.ts";
 
-/** Matches the namespaces of labs and of `flotilla check`. */
+/** Matches the namespaces of labs, and those that `flotilla check` names itself. */
 const EXERCISE_NAMESPACE = /^(lab|check)-/;
 
 /**

@@ -37,7 +37,8 @@ export const COMBINED = "(combined from similar events): ";
 /**
  * Decides what to do with a report, like client-go's EventCorrelator:
  * - Reports with the same object, reason and message raise the count of one Event.
- * - More than ten different messages in ten minutes are combined into one Event.
+ * - From the tenth different message on, reports are combined into one Event, until there has been
+ *   none for ten minutes.
  * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five
  *   minutes). Warnings are counted separately, so that a failing probe doesn't hide that its
  *   container was stopped.

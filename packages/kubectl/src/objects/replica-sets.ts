@@ -13,9 +13,9 @@ export const REVISION = "deployment.kubernetes.io/revision";
 const HASH = "pod-template-hash";
 
 export interface ReplicaSets {
-  /** Those with pods, or all if `withEmpty` is set. */
+  /** All of the Deployment's ReplicaSets except `newest`. */
   readonly old: ReplicaSet[];
-  /** The one with the Deployment's current template. */
+  /** The ReplicaSet with the Deployment's current template. */
   readonly newest: ReplicaSet | undefined;
 }
 

@@ -7,7 +7,7 @@ export interface ProbeState {
   /** The number of equal results in a row. */
   run: number;
   last: boolean | undefined;
-  /** The result after applying the thresholds. Undefined before the first decision. */
+  /** The result after applying the thresholds. A startup probe has none until it is decided. */
   result: boolean | undefined;
 }
 
@@ -16,11 +16,8 @@ export interface ProbeState {
  * hasn't started.
  */
 export function initialState(kind: ProbeKind): ProbeState {
-  return {
-    run: 0,
-    last: undefined,
-    result: kind === "readiness" ? false : kind === "liveness" ? true : undefined,
-  };
+  const results = { readiness: false, liveness: true, startup: undefined };
+  return { run: 0, last: undefined, result: results[kind] };
 }
 
 /** Returns the state after another result. */
