@@ -42,6 +42,6 @@ test("JSON is indented without changing its values", () => {
     indentJson('{"big":12345678901234567890, "none":[ ]}'),
     '{\n  "big": 12345678901234567890,\n  "none": []\n}',
   );
-  const long = JSON.stringify("\\n".repeat(2_000_000));
+  const long = JSON.stringify("\\n".repeat(10_000_000));
   assert.equal(indentJson(long), long);
 });

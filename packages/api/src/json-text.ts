@@ -1,3 +1,5 @@
+import { stringEnd } from "@flotilla/base";
+
 const ESCAPED_BY_GO = /[<>&\u2028\u2029]/g;
 const escapeCharacter = (char: string): string =>
   `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
@@ -62,10 +64,10 @@ function escapeBytes(json: string): string {
 }
 
 /**
- * JSON tokens: strings, empty objects and arrays, punctuation, and other literals. Whitespace is
- * skipped.
+ * JSON tokens: opening quotes, empty objects and arrays, punctuation, and other literals. Whitespace
+ * is skipped. A pattern for whole strings would overflow its stack on millions of escapes.
  */
-const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+const TOKENS = /"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /**
  * Deeper values aren't indented any further, because the output would grow with their number times
@@ -80,8 +82,13 @@ const indentAt = (depth: number): string => INDENTS[depth] ?? DEEPEST_INDENT;
 export function indentJson(text: string): string {
   const out: string[] = [];
   let depth = 0;
-  for (const [token] of text.matchAll(TOKENS)) {
-    if (token === "{" || token === "[") {
+  const tokens = new RegExp(TOKENS);
+  for (let match = tokens.exec(text); match; match = tokens.exec(text)) {
+    const [token] = match;
+    if (token === '"') {
+      tokens.lastIndex = stringEnd(text, match.index) + 1;
+      out.push(text.slice(match.index, tokens.lastIndex));
+    } else if (token === "{" || token === "[") {
       out.push(token, indentAt(++depth));
     } else if (token === "}" || token === "]") {
       out.push(indentAt(--depth), token);
