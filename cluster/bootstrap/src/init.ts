@@ -84,8 +84,16 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
       return waitForControlPlane(deps, spec);
     });
 
-    await phase("upload-config", async () => {
-      await putAll(client, clock, [ADMIN_BINDING]);
+    // As in kubeadm, the first phase that uses the API authorizes admin.conf, whichever that is.
+    let adminBinding: Promise<void> | undefined;
+    const apiPhase: typeof phase = (name, run) =>
+      phase(name, async () => {
+        adminBinding ??= putAll(client, clock, [ADMIN_BINDING]);
+        await adminBinding;
+        return run();
+      });
+
+    await apiPhase("upload-config", async () => {
       terminal.print(
         '[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace',
       );
@@ -103,9 +111,9 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
         terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
       }
     });
-    await phase("mark-control-plane", () => markControlPlanePhase(deps, client, node.name));
-    await phase("bootstrap-token", () => createToken(deps, client, options, spec, token));
-    await phase("addon", async () => {
+    await apiPhase("mark-control-plane", () => markControlPlanePhase(deps, client, node.name));
+    await apiPhase("bootstrap-token", () => createToken(deps, client, options, spec, token));
+    await apiPhase("addon", async () => {
       if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(deps)]);
       await installAddons(deps, client, spec);
     });
