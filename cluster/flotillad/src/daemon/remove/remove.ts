@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Clock, ignoreErrorCodes, type Logger } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
@@ -75,7 +76,7 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   detachLoopDevices(layout);
   await killAll(clock, supervised);
   await lockOutDaemons(layout, deps);
-  const docker = await removeDockerContainers(layout, spec, deps);
+  const docker = await removeDockerContainers(layout, spec ?? salvageRuntime(layout, log), deps);
   // From here on, no other command treats the directory as a cluster and starts a flotillad for it.
   await removeTree(layout.clusterFile);
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
@@ -128,13 +129,28 @@ function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined 
   }
 }
 
+/** The fields of a spec that say where a cluster's containers are. */
+type RuntimeSpec = Pick<ClusterSpec, "runtime" | "dockerEndpoint">;
+
+/** Finds the Docker engine in a state file that is otherwise unusable, as one of another format is. */
+function salvageRuntime(layout: Layout, log: Logger): RuntimeSpec | undefined {
+  try {
+    const { runtime, dockerEndpoint } = JSON.parse(readFileSync(layout.clusterFile, "utf8")).spec;
+    const usesDocker = runtime === "docker" && typeof dockerEndpoint === "string";
+    return usesDocker ? { runtime, dockerEndpoint } : undefined;
+  } catch (error) {
+    log.debug("the cluster's runtime is unknown", { error });
+    return undefined;
+  }
+}
+
 /**
  * Removes the cluster's Docker containers. Resolves to the Docker engine that ran the cluster's
  * pods, if that is known.
  */
 async function removeDockerContainers(
   layout: Layout,
-  spec: ClusterSpec | undefined,
+  spec: RuntimeSpec | undefined,
   deps: RemovalDeps,
 ): Promise<Docker | undefined> {
   if (spec && spec.runtime !== "docker") return undefined;
