@@ -194,6 +194,12 @@ spec:
         cluster.flotilla([...prepare("mounted", {}), "--for=1ms"]),
         /a PersistentVolume is on the file system that is mounted at \/mnt\/disk/,
       );
+
+      await cluster.flotilla(["snapshot", "save", "partial", "--skip-external-volumes"]);
+      await assert.rejects(
+        cluster.flotilla([...prepare("partial", { snapshot: "partial" }), "--for=1ms"]),
+        /snapshot "partial" can't be cloned/,
+      );
       assert.deepEqual(listClones(), []);
     });
   });

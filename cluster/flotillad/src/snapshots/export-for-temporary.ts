@@ -68,6 +68,11 @@ export async function exportSavedCluster(
   const { steps, canceled } = target;
   const snapshot = store.get(name);
   requireClonable(snapshot.spec, deps.isRoot, target.file);
+  if (snapshot.mayLackVolumes) {
+    throw new UsageError(
+      `snapshot "${name}" can't be cloned: it was saved with --skip-external-volumes, so claims could be empty in the clone`,
+    );
+  }
   await steps.step("verify", `Verifying snapshot "${name}"`, () => store.verify(name, canceled));
 
   const changed = await findChangedImage(imageDeps(deps, cluster), snapshot.images);

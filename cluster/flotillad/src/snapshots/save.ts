@@ -80,7 +80,8 @@ export async function saveSnapshot(
         `Warning: the snapshot lacks the data of these PersistentVolumes, whose nodes were removed: ${away.join(", ")}`,
       );
     }
-    return completeSnapshot(deps, cluster, keys, paths);
+    const contents = await completeSnapshot(deps, cluster, keys, paths);
+    return { ...contents, mayLackVolumes: request.skipExternalVolumes };
   };
 
   const { sizeBytes } = await deps.store.add(request.name, write, canceled);

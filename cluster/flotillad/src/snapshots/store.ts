@@ -41,6 +41,8 @@ export interface Snapshot extends ClusterRecord {
   down: string[];
   chaos: boolean;
   images: SnapshotImages;
+  /** Whether the snapshot was saved with --skip-external-volumes. */
+  mayLackVolumes?: boolean;
   /** Only in an undo snapshot: the command before which the gate has saved it. */
   undoes?: string;
 }
