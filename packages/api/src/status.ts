@@ -106,6 +106,14 @@ export function isApiError(error: unknown, ...reasons: StatusReason[]): error is
   );
 }
 
+/** Whether the API server refused to create an object because its namespace is being deleted. */
+export function isNamespaceTerminating(error: unknown): boolean {
+  return (
+    isApiError(error) &&
+    (error.status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating")
+  );
+}
+
 export const isNotFound = (error: unknown): error is ApiError => isApiError(error, "NotFound");
 /** Turns a NotFound error into undefined: `client.get(…).catch(ignoreNotFound)`. */
 export function ignoreNotFound(error: unknown): undefined {

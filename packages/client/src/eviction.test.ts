@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
-import { drainVerdict } from "./eviction.ts";
+import { apiError } from "@flotilla/api";
+import type { ApiClient } from "./client.ts";
+import { drainVerdict, evict } from "./eviction.ts";
 
 const ownedBy = (kind: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name: "o", uid: "1", controller: true }],
@@ -27,3 +29,16 @@ for (const [what, metadata, phase, verdict] of CASES) {
     );
   });
 }
+
+test("an eviction in a terminating namespace can be retried, unlike other forbidden ones", async () => {
+  const evictWithCause = (reason: string) => {
+    const error = apiError("Forbidden", "refused", { causes: [{ reason }] });
+    const client = { createSubresource: () => Promise.reject(error) } as unknown as ApiClient;
+    return evict(client, {
+      metadata: { name: "db-0", namespace: "shop" },
+      spec: { containers: [] },
+    });
+  };
+  assert.equal(await evictWithCause("NamespaceTerminating"), "refused");
+  await assert.rejects(evictWithCause("Other"), /refused/);
+});

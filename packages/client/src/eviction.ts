@@ -1,4 +1,11 @@
-import { isApiError, isMirrorPod, isNotFound, type Pod, Pods } from "@flotilla/api";
+import {
+  isApiError,
+  isMirrorPod,
+  isNamespaceTerminating,
+  isNotFound,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import type { ApiClient } from "./client.ts";
 
 /**
@@ -14,8 +21,9 @@ export function drainVerdict(pod: Pod): "leave" | "evict" | "refuse" {
 }
 
 /**
- * Calls the Eviction API. Resolves to the error message if a PodDisruptionBudget blocks the
- * eviction.
+ * Calls the Eviction API. Resolves to the error message if the caller should wait and retry, as
+ * `kubectl drain` does: a PodDisruptionBudget blocks the eviction, or the pod's namespace is being
+ * deleted.
  */
 export async function evict(client: ApiClient, pod: Pod): Promise<string | undefined> {
   if (pod.metadata.deletionTimestamp) return undefined;
@@ -24,7 +32,9 @@ export async function evict(client: ApiClient, pod: Pod): Promise<string | undef
   try {
     await client.createSubresource(Pods, name!, "eviction", body, { namespace });
   } catch (error) {
-    if (isApiError(error, "TooManyRequests")) return (error as Error).message;
+    if (isApiError(error, "TooManyRequests") || isNamespaceTerminating(error)) {
+      return (error as Error).message;
+    }
     if (!isNotFound(error)) throw error;
   }
   return undefined;

@@ -1,4 +1,4 @@
-import { isApiError } from "@flotilla/api";
+import { isApiError, isNamespaceTerminating } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { CacheSyncWaiter, type InformerSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
@@ -221,14 +221,6 @@ export class Reconciler {
       finish("error");
     }
   }
-}
-
-/** Whether the API server rejected to create an object because its namespace is being deleted. */
-export function isNamespaceTerminating(error: unknown): boolean {
-  return (
-    isApiError(error) &&
-    (error.status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating")
-  );
 }
 
 /**

@@ -3,13 +3,14 @@ import {
   CronJobs,
   getControllerRef,
   isAlreadyExists,
+  isNamespaceTerminating,
   isNotFound,
   type Job,
   Jobs,
   type Stored,
 } from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
-import { isNamespaceTerminating, type MutationCache, semanticEqual } from "@flotilla/controller";
+import { type MutationCache, semanticEqual } from "@flotilla/controller";
 import { addStartedJob, type CronJobStatus } from "./plan.ts";
 
 /** Creates and deletes the Jobs of CronJobs, and writes the CronJobs' status. */

@@ -1,5 +1,4 @@
-import { isConflict, isNotFound } from "@flotilla/api";
-import { isNamespaceTerminating } from "@flotilla/controller";
+import { isConflict, isNamespaceTerminating, isNotFound } from "@flotilla/api";
 
 /**
  * Tells which failed writes deserve a warning event. Upstream's controllers report all of them, but

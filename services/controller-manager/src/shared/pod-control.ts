@@ -1,4 +1,5 @@
 import {
+  isNamespaceTerminating,
   isNotFound,
   type KubeObject,
   type OwnerReference,
@@ -10,12 +11,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import {
-  ControllerExpectations,
-  isNamespaceTerminating,
-  MAX_BATCH,
-  slowStart,
-} from "@flotilla/controller";
+import { ControllerExpectations, MAX_BATCH, slowStart } from "@flotilla/controller";
 import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
