@@ -54,6 +54,8 @@ if (selected.includes("types")) {
 if (selected.includes("lint")) {
   const flags = args.includes("--fix") ? ["--write"] : [];
   const paths = directories.length > 0 ? directories : ["."];
+  // Formatting comes first, because a statement that it wraps then needs braces.
+  if (flags.length > 0) runOrExit(BIOME, "format", ...flags, ...paths);
   runOrExit(BIOME, "check", ...flags, ...paths);
 }
 if (selected.includes("architecture")) runOrExit("--test", "tests/architecture/*.test.ts");
