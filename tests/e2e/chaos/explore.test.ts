@@ -110,7 +110,6 @@ for (const { who, uid, skip } of USERS) {
           if (expected.test(output)) cli.kill("SIGKILL");
         });
       }
-      // The runner has the same output, so this waits for it too.
       assert.deepEqual(await once(cli, "close"), [null, "SIGKILL"], output);
 
       await eventually("the clone is deleted", () => listClones().length === 0);

@@ -45,6 +45,8 @@ interface Command {
   args: string[];
   /** The snapshot whose canaries the cluster must have afterward, if the command succeeds. */
   restores?: string;
+  /** How the command ends if it isn't killed. By default, it exits with 0. */
+  ending?: { code: number; output: RegExp };
 }
 
 function restore(snapshot: string, ...flags: string[]): Command {
@@ -73,8 +75,10 @@ const COMMANDS = {
   }),
   "restore and discard": ({ snapshots }) =>
     restore(snapshots.at(-1) ?? "", "--in-place", "--discard"),
-  "run an experiment twice": ({ experiment }) => ({
+  "run an experiment twice": ({ experiment, snapshots }) => ({
     args: ["chaos", "run", experiment, "--runs=2"],
+    restores: snapshots.at(-1),
+    ending: { code: 2, output: /^INCONCLUSIVE: no fault was injected$/m },
   }),
   undo: ({ undos }) => (undos.length > 0 ? restore(undos.at(-1) ?? "") : undefined),
 } satisfies Record<string, (state: State) => Command | undefined>;
@@ -156,7 +160,7 @@ class Model {
   }
 
   /** Runs a command and checks the model. Resolves to a line that describes what has happened. */
-  async run({ args, restores }: Command, victim: Victim | undefined): Promise<string> {
+  async run({ args, restores, ending }: Command, victim: Victim | undefined): Promise<string> {
     const { cluster, canaries } = this;
     const before = [...this.expected, ...(await canaries.write())];
     const oldUndos = (await this.listSnapshots()).undos;
@@ -170,10 +174,13 @@ class Model {
 
     const step = `${args.join(" ")}${wasKilled ? `, killing ${victim}` : ""}`;
     const context = `after: ${step}\n${output}`;
-    if (!wasKilled && !EXPECTED_REFUSAL.test(output)) assert.equal(code, 0, context);
+    const hasSucceeded = ending ? code === ending.code && ending.output.test(output) : code === 0;
+    if (!wasKilled && !EXPECTED_REFUSAL.test(output)) {
+      assert.ok(hasSucceeded, `exit code ${code} ${context}`);
+    }
 
     const found = await canaries.find();
-    if (restored && code === 0) {
+    if (restored && hasSucceeded) {
       assert.deepEqual(
         [...found].filter((each) => !late.includes(each)).sort(),
         [...restored].sort(),
@@ -212,7 +219,7 @@ class Model {
     const killAtLine = 1 + randomInt(random, MAX_LINES_BEFORE_KILL);
     const delayMs = randomInt(random, MAX_KILL_DELAY_MS);
 
-    // In a process group of its own, so that a kill also reaches the experiment's runner.
+    // In a process group of its own, so that a kill also reaches the command's child processes.
     const child = spawn(...cluster.command([...args, "--name", cluster.name]), {
       env: { ...process.env, ...cluster.environment },
       stdio: ["ignore", "pipe", "pipe"],
