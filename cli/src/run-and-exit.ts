@@ -12,7 +12,7 @@ export interface ExitPolicy {
   shutdownTimeoutMs?: number;
 }
 
-/** For experiments and checks, the exit codes 1 and 2 are verdicts. */
+/** The exit code of an aborted experiment or check. The codes 1 and 2 are taken by verdicts. */
 const ABORTED = 3;
 
 export const EXIT_POLICIES = {

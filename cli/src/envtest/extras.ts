@@ -40,7 +40,7 @@ export interface Plan {
   /** Flags to append to the API server's. */
   serverFlags: string[];
   components: { name: string; flags: string[] }[];
-  /** With nodes: the kubeconfig with which to create their default StorageClass. */
+  /** The kubeconfig with which to create the default StorageClass, if the cluster has nodes. */
   adminKubeconfig: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export interface HostEnvironment {
   command: string;
   /** If the cluster is in a container: the command outside of it that removes both. */
   removal?: string;
-  /** Under Docker Compose: the host's path of the directory that is /workspace here. */
+  /** The path on the host of the directory that Docker Compose mounts at /workspace. */
   hostWorkspace?: string;
 }
 

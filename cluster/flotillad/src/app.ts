@@ -37,11 +37,11 @@ export interface FlotilladConfig {
   /** The dashboard's port, or 0 for the first free one. */
   dashboardPort: number;
   /**
-   * The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty:
-   * there is no proxy.
+   * The dashboard's external URL behind a proxy, such as "https://cluster.example.com". It is empty
+   * if there is no proxy.
    */
   dashboardUrl: string;
-  /** The dashboard's access token. Empty: a random token. */
+  /** The dashboard's access token. If it is empty, a random token is used. */
   dashboardToken: string;
   /** Whether the nodes are the containers of a Compose project, rather than namespaces. */
   hasContainerNodes: boolean;

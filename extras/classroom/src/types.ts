@@ -10,7 +10,10 @@ export interface Classroom extends Namespaced<KubeObject> {
     students: string[];
     controlPlanes: number;
     workers: number;
-    /** Numbers or names of the labs that the students have to do. Empty: all count. */
+    /**
+     * Numbers or names of the labs that the students have to do. If the list is empty, all labs
+     * count.
+     */
     labs?: string[];
     /** The version of each student's link, 0 if missing. Changing it revokes the link. */
     linkVersions?: Record<string, number>;

@@ -46,7 +46,8 @@ const OMITTED: FieldError = {
 };
 
 /**
- * More than MAX_MESSAGES, because an update tolerates some errors that the stored object has, too.
+ * The number of errors at which validation may be aborted. It is higher than MAX_MESSAGES, because
+ * an update tolerates some errors that the stored object also has.
  */
 const MAX_FOUND = 5 * MAX_MESSAGES;
 /** Beyond this many errors, `insert` appends instead of searching for upstream's order. */

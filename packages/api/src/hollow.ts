@@ -49,7 +49,7 @@ export interface HollowPool {
    */
   zones: string[];
   labels: Record<string, string>;
-  /** In the form key=value:Effect. */
+  /** The taints of the pool's nodes, each in the form key=value:Effect. */
   taints: string[];
   /** How long each container takes to start. */
   startLatencyMs: number;

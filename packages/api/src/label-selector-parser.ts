@@ -6,7 +6,7 @@ import { MAX_REQUIREMENTS } from "./limits.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 import type { Requirement, SelectorOperator } from "./selectors.ts";
 
-/** Enough for a set of 50,000 values. */
+/** The maximum number of tokens in a selector. It is enough for a set of 50,000 values. */
 const MAX_TOKENS = 100_000;
 const SYMBOLS = "=!(),><";
 const BINARY_OPERATORS: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];

@@ -135,7 +135,10 @@ class Limits {
     this.allowsDuplicates = allowsDuplicates;
   }
 
-  /** Also replaces binary scalars with their text, as Kubernetes does. */
+  /**
+   * Checks a document against the limits. It also replaces binary scalars with their text, as
+   * Kubernetes does.
+   */
   check(document: Document): void {
     this.anchors.clear();
     this.aliases = 0;

@@ -11,8 +11,8 @@ export function assert(condition: unknown, message: string): asserts condition {
 }
 
 /**
- * For the default branch of a switch over a union. If the union gets a new member that the switch
- * doesn't handle, the code doesn't compile.
+ * Throws an InvariantError. Call it in the default branch of a switch over a union, so that the
+ * code doesn't compile if the union gets a new member that the switch doesn't handle.
  */
 export function unreachable(value: never): never {
   throw new InvariantError(`unreachable: ${JSON.stringify(value)}`);

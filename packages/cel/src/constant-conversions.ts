@@ -12,7 +12,10 @@ type Run = (evaluation: Evaluation) => unknown;
 const NAMES = new Set(CONVERSIONS.map(({ name }) => name));
 
 export class ConstantConversions {
-  /** Of nested conversions only the outermost is here, because it runs the others. */
+  /**
+   * The functions that run the conversions, by node. If conversions are nested, only the outermost
+   * has an entry, because it runs the others.
+   */
   private readonly runs = new Map<Node, Run>();
 
   /**

@@ -25,8 +25,8 @@ export class EvaluationError extends Error {
   override name = "EvaluationError";
 
   /**
-   * It has no stack trace. An expression can cause and ignore 100,000 errors, and their traces
-   * would take most of the time.
+   * Creates the error without a stack trace. An expression can cause and ignore 100,000 errors, and
+   * their traces would take most of the time.
    */
   constructor(message: string, options?: ErrorOptions) {
     const limit: unknown = Reflect.get(Error, "stackTraceLimit");

@@ -49,7 +49,7 @@ const PAGE_ITEMS = 1_000;
 const WATCH_TIMEOUT_SECONDS = 300;
 /** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
-/** For tools, and for the components of a starting cluster until their first list. */
+/** The backoff for tools, and for the components of a starting cluster until their first list. */
 const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
 /** The delays of client-go's reflector. */
 export const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };

@@ -1,6 +1,6 @@
 /** An availability zone: a failure domain with its own power supply. */
 export interface Zone {
-  /** Such as "eu-1a". */
+  /** The zone's ID, such as "eu-1a". */
   id: string;
   region: string;
 }
@@ -9,9 +9,12 @@ export type InstanceState = "running" | "stopped";
 
 /** A virtual machine. */
 export interface Instance {
-  /** Such as "i-0f3a9c21". A recreated instance gets a new ID, even if its name is the same. */
+  /**
+   * The instance's ID, such as "i-0f3a9c21". A recreated instance gets a new ID, even if its name
+   * is the same.
+   */
   id: string;
-  /** Its hostname, which is also its node name. */
+  /** The instance's hostname, which is also its node name. */
   name: string;
   /** The instance type, such as "small". The type "host" has all resources of the host. */
   type: string;
@@ -68,7 +71,7 @@ export interface LoadBalancerSpec {
 
 export interface LoadBalancer extends LoadBalancerSpec {
   id: string;
-  /** Its frontend addresses. */
+  /** The load balancer's frontend addresses. */
   addresses: string[];
 }
 
@@ -84,12 +87,12 @@ export type VolumeState = "available" | "attached" | "detaching";
 
 /** A persistent disk, whose lifetime is independent of any instance. */
 export interface Volume {
-  /** Such as "vol-5b21c0de". */
+  /** The volume's ID, such as "vol-5b21c0de". */
   id: string;
   /** Chosen by the client. A second request with the same name returns the same volume. */
   name: string;
   sizeBytes: number;
-  /** Only instances of this zone can use it. */
+  /** The volume's zone. Only instances in this zone can use the volume. */
   zone: string;
   state: VolumeState;
   /** The instance to which it is attached, or "". */

@@ -17,7 +17,10 @@ interface Circumstances {
 
 type Subject = ClusterDocument & Circumstances & { hasFile: boolean };
 
-/** For each name that messages use, a function whose result is truthy if the cluster has that. */
+/**
+ * Maps the name of each option, as it appears in messages, to a function whose result is truthy if
+ * the cluster uses that option.
+ */
 const OPTIONS = {
   "--blank": ({ blank }) => blank,
   "--blank with --upstream": ({ blank, upstream }) => blank && upstream,

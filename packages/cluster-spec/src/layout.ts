@@ -20,7 +20,7 @@ export interface Layout {
   id: string;
   /** Name of the cgroup that contains all containers of the cluster, in every cgroup hierarchy. */
   cgroup: string;
-  /** Without root: the cgroup of the systemd scope that contains `cgroup`. */
+  /** The cgroup of the systemd scope that contains `cgroup`. Only rootless clusters have one. */
   scope: string | undefined;
   clusterFile: string;
   controlSocket: string;

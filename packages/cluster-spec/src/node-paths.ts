@@ -20,7 +20,7 @@ export const FLOTILLA_PATHS = {
   imageStore: "/run/flotilla/image-store",
   shared: "/run/flotilla/shared",
   nodeTools: "/run/flotilla/node",
-  /** On control plane nodes in the cloud: the credentials of the cluster autoscaler. */
+  /** The credentials of the cluster autoscaler, on control plane nodes in the cloud. */
   autoscaler: "/run/flotilla/autoscaler",
   /**
    * The empty lock files that limit concurrent container starts. Only this directory is writable.

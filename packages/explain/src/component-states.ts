@@ -7,7 +7,7 @@ import { type KubeObject, resourceType } from "@flotilla/api";
  */
 export interface ComponentState extends KubeObject {
   status: {
-    /** For example "kube-scheduler". Empty for the node itself. */
+    /** The component's name, such as "kube-scheduler". It is empty for the node itself. */
     component: string;
     node: string;
     /**

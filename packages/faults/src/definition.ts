@@ -18,7 +18,7 @@ export type FaultArguments<P extends ParameterName = ParameterName> = {
 } & Pick<FaultParameters, P>;
 
 export interface FaultDefinition {
-  /** For help texts, prompts and the reference. */
+  /** A summary of the fault, which appears in help texts, prompts and the reference. */
   summary: string;
   /** What a report says about the target: "was paused". */
   predicate?: string;

@@ -3,7 +3,7 @@ import type { NetworkFault } from "@flotilla/rpc/control";
 import type { FaultArguments, WireFields, WireKind } from "./definition.ts";
 
 export const ALL_PACKETS = { lossPermille: 1000 };
-/** As one end of a flow, everything but the other end. */
+/** The value for one end of a flow that stands for everything except the other end. */
 export const EVERYTHING = "";
 
 export const dropsAllPackets = ({ lossPermille }: NetworkFault): boolean =>

@@ -148,7 +148,9 @@ export function formatFault(spec: FaultSpec & Partial<FaultParameters>): string 
   return [spec.action, ...spec.targets, ...options].join(" ");
 }
 
-/** Such as "delay NODE PEER... [--one-way] --latency <duration>". */
+/**
+ * Returns the usage line of a fault, such as "delay NODE PEER... [--one-way] --latency <duration>".
+ */
 export function formatUsage(name: FaultSpec["action"]): string {
   const { targets, parameters, defaults } = getCommand(name);
   const options = parameters.map((key) => {

@@ -62,7 +62,10 @@ export interface ClusterAffinity {
 export interface ResourceSelector {
   apiVersion: string;
   kind: string;
-  /** Only for cluster-scoped policies. If empty, any namespace matches. */
+  /**
+   * The namespace of the objects to select. It only applies to cluster-scoped policies. If it is
+   * empty, any namespace matches.
+   */
   namespace?: string;
   name?: string;
   labelSelector?: LabelSelector;
@@ -130,7 +133,7 @@ export interface Overriders {
 /** Defines per-cluster overrides for objects (policy.karmada.io/v1alpha1). */
 export interface OverridePolicy extends KubeObject {
   spec: {
-    /** Without any, every object is selected. */
+    /** Selects the objects to override. If there are no selectors, every object is selected. */
     resourceSelectors?: ResourceSelector[];
     overrideRules: { targetCluster?: ClusterAffinity; overriders: Overriders }[];
   };
@@ -139,7 +142,7 @@ export interface OverridePolicy extends KubeObject {
 /** Taints clusters by their conditions (policy.karmada.io/v1alpha1). */
 export interface ClusterTaintPolicy extends KubeObject {
   spec: {
-    /** Without it, the policy applies to every cluster. */
+    /** Selects the clusters to taint. If it is unset, the policy applies to every cluster. */
     targetClusters?: ClusterAffinity;
     /** The taints are added when all of these match. */
     addOnConditions?: ConditionMatch[];

@@ -81,7 +81,7 @@ export function forwardDatagrams(
   target: string,
 ): UdpSocket {
   const server = socketFor(listenAddress);
-  /** By client address, least recently used first. */
+  /** The flows by client address. The least recently used flow comes first. */
   const flows = new Map<string, Flow>();
 
   const close = (key: string, flow: Flow) => {

@@ -23,8 +23,8 @@ export function escapedName(name: string): string | undefined {
 }
 
 /**
- * Also finds unescaped keywords, since after a dot they can only be names: metadata.namespace means
- * metadata.__namespace__.
+ * Wraps a lookup of fields so that it also finds unescaped keywords. After a dot they can only be
+ * names: metadata.namespace means metadata.__namespace__.
  */
 export const memberByName =
   (find: (escaped: string) => FieldType | undefined) =>

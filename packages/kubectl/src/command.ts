@@ -41,7 +41,7 @@ export interface Command<F extends Flags = any> {
   readonly required?: readonly (keyof F & string)[];
   readonly subcommands?: readonly Command[];
   /**
-   * Without it, the command only has subcommands.
+   * Runs the command. A command without this method only has subcommands.
    * @throws CommandError, ApiError
    */
   run?(call: Call<F>): Promise<void>;

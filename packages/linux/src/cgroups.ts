@@ -20,7 +20,10 @@ export interface CgroupResources {
   cpuPeriod: number;
   cpuQuota: number;
   memoryLimitInBytes: number;
-  /** Only "pids.max" is used, also with cgroup v1. */
+  /**
+   * The values of cgroup v2 files, by file name. Only "pids.max" is used, and it also applies with
+   * cgroup v1.
+   */
   unified?: Record<string, string>;
 }
 

@@ -45,7 +45,7 @@ const DESTINATION = { ipv4: 2, ipv6: 4, port: 3 };
 const EVENT_GROUPS = 0b11;
 /** The kernel lowers it to net.core.rmem_max. An event takes about a kilobyte. */
 const EVENT_BUFFER_BYTES = 4 * 2 ** 20;
-/** From `enum tcp_conntrack`. */
+/** The values of the kernel's `enum tcp_conntrack`. */
 const TCP_STATE = { synSent: 1, synReceived: 2, finWait: 4, close: 8 };
 /** IP_CT_TCP_FLAG_CLOSE_INIT: this side has sent the first FIN. */
 const CLOSE_INIT = 0x04;

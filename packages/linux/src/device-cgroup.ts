@@ -55,7 +55,7 @@ function formatEntries({ type, major, minors, readOnly }: DeviceRule): string[] 
   );
 }
 
-/** From linux/bpf.h. */
+/** The commands of bpf(2), from linux/bpf.h. */
 const COMMAND = { load: 5, attach: 8, detach: 9, openById: 13, getInfo: 15, query: 16 };
 const PROG_TYPE_CGROUP_DEVICE = 15;
 const ATTACH_CGROUP_DEVICE = 6;

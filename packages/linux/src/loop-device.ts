@@ -45,7 +45,7 @@ const MAX_METADATA_BLOCKS = 4096;
 const SECTOR_BYTES = 512;
 
 export interface LoopDevice {
-  /** Such as "/dev/loop3". */
+  /** The path of the device, such as "/dev/loop3". */
   path: string;
   /** The file behind it. */
   image: string;

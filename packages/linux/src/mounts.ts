@@ -30,7 +30,7 @@ const O_PATH = 0x200000;
 const OPEN_TREE_CLONE = 1;
 const OWN_NAMESPACE = "/proc/thread-self/ns/mnt";
 const RESOLVE_NO_SYMLINKS = 4n;
-/** In the order of their bits. */
+/** The mount flags that statvfs(3) reports, in the order of their bits. */
 const STATVFS_FLAGS = ["ro", "nosuid", "nodev", "noexec"] as const;
 
 const libc = {
@@ -144,7 +144,7 @@ export interface TreeOptions {
    * Whether to fail with ELOOP if the path contains a symlink. Kernels before 5.6 can't check this.
    */
   noSymlinks?: boolean;
-  /** These two apply to all mounts of the tree, and need Linux 5.12. */
+  /** `readonly` and `nodev` apply to all mounts of the tree, and need Linux 5.12. */
   readonly?: boolean;
   nodev?: boolean;
   /**

@@ -249,7 +249,10 @@ export const OFF_BY_DEFAULT: readonly string[] = [
   "WorkloadWithJob",
 ];
 
-/** These are always on in 1.36. Nodes accept them, because they also serve older releases. */
+/**
+ * The feature gates that are always on in 1.36. Nodes accept them, because they also serve older
+ * releases.
+ */
 export const REMOVED: readonly string[] = [
   "APIPriorityAndFairness",
   "AdmissionWebhookMatchConditions",

@@ -8,7 +8,10 @@ export interface MountPoint {
   /** The ID of the parent mount. */
   parent: string;
   path: string;
-  /** Such as "shared:5". Mounts and unmounts propagate between the mounts of a peer group. */
+  /**
+   * The mount's peer group, such as "shared:5". Mounts and unmounts propagate between the mounts of
+   * a peer group.
+   */
   peerGroup: string | undefined;
   /**
    * Whether later mounts of the host below this one become visible here. It has to be a shared

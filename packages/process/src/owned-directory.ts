@@ -6,7 +6,7 @@ import { syncDirectory } from "./replace-file.ts";
 
 /** A kind of directory that Flotilla creates and later deletes recursively. */
 export interface DirectoryKind {
-  /** For messages: "the state directory of a Flotilla cluster". */
+  /** How messages describe the directory, such as "the state directory of a Flotilla cluster". */
   description: string;
   /**
    * The name of the file that proves ownership. The file is empty, so a power failure can't damage

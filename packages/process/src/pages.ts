@@ -21,7 +21,7 @@ const NOT_FOUND: Page = { code: 404, body: "404 page not found\n" };
 
 export interface Listening {
   port: number;
-  /** Also closes open connections. */
+  /** Stops listening, and closes all open connections. */
   close(): void;
 }
 

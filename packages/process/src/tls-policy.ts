@@ -8,7 +8,7 @@ export interface TlsPolicy {
   ciphers?: string;
 }
 
-/** As in Go, these are always offered. */
+/** The cipher suites of TLS 1.3. As in Go, they are always offered. */
 const TLS_1_3_SUITES = [
   "TLS_AES_128_GCM_SHA256",
   "TLS_AES_256_GCM_SHA384",

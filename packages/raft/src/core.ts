@@ -43,7 +43,10 @@ export interface LeaderRole {
   readonly kind: "leader";
   readonly progress: Map<NodeId, Progress>;
   readonly reads: ReadQueue;
-  /** It is undefined if leases aren't used, or a leadership transfer has begun. */
+  /**
+   * The leader's read lease. It is undefined if leases aren't used, or if a leadership transfer has
+   * begun.
+   */
   lease: ReadLease | undefined;
   readonly forwarded: ForwardedProposals;
   /**

@@ -60,7 +60,10 @@ export interface Trace {
 }
 export interface TraceStep {
   at: number;
-  /** In their typical order. "written" is the etcd commit; a controller's reaction is "created". */
+  /**
+   * What happened in this step. The values are listed in their typical order. "written" is the etcd
+   * commit, and "created" is a controller's reaction.
+   */
   what:
     | "received"
     | "written"
@@ -88,7 +91,10 @@ export interface LogLine {
 
 export interface ActionRequest {
   action: "kill" | "pause" | "resume" | "restart" | "stop" | "start";
-  /** As the command line names it: "worker1", "etcd@cp1", "etcd-leader", "pod/default/web-1". */
+  /**
+   * The action's target, as the command line names it: "worker1", "etcd@cp1", "etcd-leader" or
+   * "pod/default/web-1".
+   */
   target: string;
 }
 export type FaultRequest = FaultSpec & {
@@ -112,7 +118,10 @@ export interface Problem {
   message: string;
   /** The invalid or conflicting fields. */
   causes?: { field: string; message: string }[];
-  /** On a conflict: the latest version, and that version with the user's changes merged in. */
+  /**
+   * The latest version of the object, and that version with the user's changes merged in. It is
+   * only set after a conflict.
+   */
   merged?: EditRequest;
 }
 
@@ -174,7 +183,7 @@ export interface ExperimentRun {
   running?: { experiment: string; since: string };
   /** What the newest one has printed so far. */
   text: string;
-  /** Its timeline and findings so far. */
+  /** The experiment's timeline and findings so far. */
   view?: ExperimentView;
 }
 /**

@@ -27,11 +27,11 @@ export interface ReplayedMember {
    */
   role: string;
   term?: number;
-  /** Its last record. */
+  /** The member's last record. */
   state?: RaftRecord;
   /** The members whose vote or pre-vote it has, while it campaigns. */
   votes: readonly string[];
-  /** Its election timer. Undefined for a leader. */
+  /** The member's election timer. It is undefined for a leader. */
   timer?: { elapsedMs: number; timeoutMs: number };
 }
 

@@ -79,9 +79,9 @@ export interface NodeEntry {
   state: "running" | "paused" | "dead" | "stopped";
   /** The label topology.kubernetes.io/zone. */
   zone?: string;
-  /** Only hollow nodes have a pool. */
+  /** The pool of a hollow node. Other nodes have no pool. */
   pool?: string;
-  /** The condition Ready of its Node. Undefined: there is no Node object yet. */
+  /** The Node's Ready condition. It is undefined if there is no Node object yet. */
   ready?: boolean;
   /** `kubectl cordon` */
   unschedulable?: boolean;
@@ -92,10 +92,16 @@ export interface NodeEntry {
   allocatable?: { cpuMillicores: number; memoryBytes: number };
 }
 export interface ProcessEntry {
-  /** "unreachable": it is on another host that doesn't respond, so its state is unknown. */
+  /**
+   * The state of the process. It is "unreachable" if the process is on another host that doesn't
+   * respond.
+   */
   state: "running" | "paused" | "exited" | "unreachable";
   pid: number;
-  /** Unix milliseconds. Undefined: it has not been seen running yet. */
+  /**
+   * The start time, in Unix milliseconds. It is undefined if the process has not been seen running
+   * yet.
+   */
   startedAt?: number;
   restarts: number;
 }
@@ -140,9 +146,9 @@ export interface FaultEntry {
   targets: Key[];
   /** Network faults: each affected direction between two nodes. "" stands for all others. */
   flows?: { from: string; to: string }[];
-  /** Its name in the registry of faults, such as "partition". */
+  /** The fault's name in the registry of faults, such as "partition". */
   action: string;
-  /** Only for display: "delay 100ms". Defaults to `action`. */
+  /** The text to display for the fault, such as "delay 100ms". Defaults to `action`. */
   label?: string;
   /** What injects the same fault again. Faults of experiments may have none. */
   spec?: FaultSpec;
@@ -154,8 +160,8 @@ export interface PodEntry {
   /** "": not scheduled yet */
   node: string;
   /**
-   * As `kubectl get pods` prints it in the column STATUS: "Running", "CrashLoopBackOff",
-   * "Terminating" …
+   * The pod's status, as `kubectl get pods` prints it, such as "Running", "CrashLoopBackOff" or
+   * "Terminating".
    */
   status: string;
   ready: boolean;
@@ -163,7 +169,7 @@ export interface PodEntry {
   /** The workload to which it belongs: "workload/default/Deployment/web". */
   owner?: Key<"workload">;
   replicaSet?: Key<"replicaset">;
-  /** Its IP addresses, once it has any. */
+  /** The pod's IP addresses, once it has any. */
   addresses?: string[];
   createdAt: number;
 }
@@ -188,7 +194,7 @@ export interface WorkloadEntry {
 export interface ReplicaSetEntry {
   desired: number;
   ready: number;
-  /** Its Deployment's revision. 0 if it has none. */
+  /** The revision of the ReplicaSet in its Deployment, or 0 if it has none. */
   revision: number;
   owner?: Key<"workload">;
 }
@@ -201,8 +207,8 @@ export interface ConnectionsEntry {
 }
 export interface CallsEntry {
   /**
-   * By the IP address of a Service or pod. "failing": the last TCP connection wasn't accepted, or
-   * one within the last seconds.
+   * The state of each destination, by the IP address of a Service or pod. A destination is
+   * "failing" if it didn't accept the last TCP connection, or one within the last few seconds.
    */
   destinations: Record<string, "working" | "failing">;
 }
@@ -215,7 +221,7 @@ export interface ServiceEntry {
   unlistedEndpoints?: number;
   /** The pods that it selects, but that receive no traffic because they aren't ready. */
   notReady?: Key<"pod">[];
-  /** Without a selector, its endpoints aren't pods. */
+  /** Whether the Service has a selector. If it has none, its endpoints aren't pods. */
   hasSelector?: boolean;
   /**
    * The hostnames that route to it on the cluster's `servicesPort`: "web.default.svc.localhost".
@@ -223,6 +229,6 @@ export interface ServiceEntry {
   hosts?: string[];
 }
 export interface IngressEntry {
-  /** As in a ServiceEntry. */
+  /** The hostnames that route to the Ingress on the cluster's `servicesPort`. */
   hosts: string[];
 }

@@ -29,7 +29,7 @@ export interface EventRows {
   endpoints: EndpointsChanged;
   probes: ProbeResult;
   reports: EventReported;
-  /** Not drawn on the timeline: elections are replayed from these. */
+  /** The events from which elections are replayed. They aren't drawn on the timeline. */
   raft: RaftTraced;
 }
 export type EventRow = keyof EventRows;
@@ -65,7 +65,7 @@ export const ROW_OF = {
 export interface FaultStarted extends Timestamped {
   type: "fault-started";
   fault: Key<"fault">;
-  /** As in `FaultEntry`. */
+  /** The fault's name in the registry of faults, as in `FaultEntry`. */
   action: string;
   label?: string;
   targets: Key[];

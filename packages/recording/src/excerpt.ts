@@ -8,7 +8,7 @@ import { TRACE_MS, traceRequest } from "./trace.ts";
 export interface ObjectVersion {
   at: number;
   key: string;
-  /** Null: the object was deleted. */
+  /** The object, or null if it was deleted. */
   object: unknown;
 }
 
@@ -16,12 +16,14 @@ export interface ObjectVersion {
 export interface Excerpt {
   from: number;
   to: number;
-  /** In order of time. The first one is the full table at `from`. */
+  /** The frames, in order of time. The first one is the full table at `from`. */
   frames: Frame[];
   events: ClusterEvent[];
   /** Whether events of the least important rows were left out. */
   thinned: boolean;
-  /** In order of time. Those that were there at `from` are included. */
+  /**
+   * The versions of objects, in order of time. Objects that already existed at `from` are included.
+   */
   objects: ObjectVersion[];
 }
 

@@ -10,7 +10,7 @@ export interface Frame {
    * connection starts with a full frame.
    */
   full?: boolean;
-  /** New and changed entries, each of them complete. Null: the entry was deleted. */
+  /** New and changed entries, each of them complete. A deleted entry is null. */
   entries: Record<Key, Entry | null>;
   events: ClusterEvent[];
 }

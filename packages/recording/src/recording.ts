@@ -79,7 +79,7 @@ export class Recording implements Past {
   }
 
   /**
-   * Adds a version of an object. Null: it was deleted.
+   * Adds a version of an object. Pass null if the object was deleted.
    * @throws Error if the disk is full
    */
   addObject(at: number, key: string, object: unknown): void {

@@ -9,7 +9,7 @@ import {
 } from "./gen/flotilla/api/v1/api.ts";
 import { Writer } from "./protobuf/writer.ts";
 
-/** Enough for the tags, the lengths and the event type around one object. */
+/** The space to reserve for the tags, the lengths and the event type around one object. */
 const OVERHEAD_BYTES = 48;
 
 const field = (number: number) => (number << 3) | 2;

@@ -26,7 +26,9 @@ export class FlotillaContainer extends GenericContainer {
     this.withStartupTimeout(MAX_START_MS);
   }
 
-  /** With three, the cluster tolerates the failure of one. */
+  /**
+   * Sets the number of control plane nodes. With three, the cluster tolerates the failure of one.
+   */
   withControlPlanes(count: number): this {
     this.controlPlanes = count;
     return this;

@@ -22,7 +22,7 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
   blocked: readonly Problem[];
   /** Whether all requests and workloads worked again in the end. */
   hasRecovered: boolean;
-  /** After this time, a request counts as failed. */
+  /** The time after which a request counts as failed. */
   requestTimeoutMs: number;
 }
 

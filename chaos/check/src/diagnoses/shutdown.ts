@@ -36,7 +36,9 @@ const KILLED = 137;
 const STATUS_RESOLUTION_MS = 1000;
 /** A request that is older than this when its connection closes had reached the server. */
 const IN_PROGRESS_MS = 50;
-/** On a host that stalls, a request may take this long to meet a connection that is closing. */
+/**
+ * The longest time that a request may take to reach a closing connection, on a host that stalls.
+ */
 const MAX_RACE_MS = 250;
 const MAX_RACES_PER_POD = 2;
 

@@ -3,7 +3,7 @@ import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { CorrelatedRandom } from "./correlated.ts";
 import { Shaper } from "./shaper.ts";
 
-/** Without a queue limit, the queue holds this much traffic. */
+/** The default size of the queue, as the time that it takes to send the queued traffic. */
 const QUEUE_MS = 250;
 /**
  * The length of the Ethernet header, which is never corrupted because that would misdirect the

@@ -141,7 +141,10 @@ export class LogCollector {
     );
   }
 
-  /** Also follows the target of a fault, and the other pods of a component that it hits. */
+  /**
+   * Starts following the logs of a fault's target, and of the other pods of any component that the
+   * fault hits.
+   */
   addTarget({ id, hits }: Injection): void {
     const pods = this.pods.lister.list();
     const target = pods.find(({ metadata }) => `${metadata.namespace}/${metadata.name}` === id);

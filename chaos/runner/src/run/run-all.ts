@@ -17,7 +17,7 @@ export interface Outcome extends Evaluation {
   /** kube-proxy's mode during the runs. */
   proxyMode: string;
   nodes: readonly { role: string }[];
-  /** In a temporary cluster: a sentence that lists the destinations that it has blocked. */
+  /** A sentence that lists the destinations that a temporary cluster has blocked. */
   blockedEgress?: string | undefined;
 }
 

@@ -22,7 +22,10 @@ export interface PrepareOptions {
   layout: NodeLayout;
   cas: ClusterCas;
   env: IssueEnv;
-  /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
+  /**
+   * The cloud controller manager's token for the cloud API. It is empty if there is no cloud
+   * provider.
+   */
   cloudToken: string;
   /** The texts of the files in the kubelet's directory, by name. */
   kubeletFiles: Record<string, string>;

@@ -43,7 +43,7 @@ export interface Snapshot extends ClusterRecord {
   images: SnapshotImages;
   /** Whether the snapshot was saved with --skip-external-volumes. */
   mayLackVolumes?: boolean;
-  /** Only in an undo snapshot: the command before which the gate has saved it. */
+  /** The command that this snapshot undoes. It is only set in undo snapshots. */
   undoes?: string;
 }
 

@@ -33,7 +33,7 @@ export interface Editor {
    */
   reload(options: { revealSecret: boolean }): Promise<void>;
   apply(): Promise<void>;
-  /** After a conflict: shows the latest version with the user's changes merged in. */
+  /** Resolves a conflict by showing the latest version with the user's changes merged in. */
   takeMerged(): void;
 }
 

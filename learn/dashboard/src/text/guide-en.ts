@@ -2,7 +2,7 @@
 export interface Roles {
   /** The etcd leader. */
   leader: string;
-  /** Another running node. */
+  /** A running node other than the leader. */
   other: string;
   /** The last running node, which is later partitioned. */
   isolated: string;

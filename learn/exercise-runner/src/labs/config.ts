@@ -17,7 +17,9 @@ export interface LearnerOptions extends CommonOptions {
 /** What the lab runner and the drill runner need to know about the cluster and the learner. */
 export interface HostConfig {
   language: Language;
-  /** The learner's name, which seeds each lab's values. Empty: reuse the previous name. */
+  /**
+   * The learner's name, which seeds each lab's values. If it is empty, the previous name is reused.
+   */
   student: string;
   /** The directory that contains the labs. */
   labs: string;

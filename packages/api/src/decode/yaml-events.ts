@@ -7,14 +7,14 @@ import { tooLarge } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 
 /**
- * Lower than the limit for JSON, because the parser moves all events of a collection once for each
- * level around it.
+ * The maximum nesting depth of YAML. It is lower than the limit for JSON, because the parser moves
+ * all events of a collection once for each level around it.
  */
 export const MAX_YAML_DEPTH = 200;
 /**
- * Lower than the limit for JSON, because a node takes ten times as long to parse. A real
- * CustomResourceDefinition of 1.5 MB has about half as many. The scalars of a block sequence count
- * twice, because the parser first reads them as possible keys.
+ * The maximum number of YAML nodes. It is lower than the limit for JSON, because a node takes ten
+ * times as long to parse. A real CustomResourceDefinition of 1.5 MB has about half as many. The
+ * scalars of a block sequence count twice, because the parser first reads them as possible keys.
  */
 export const MAX_YAML_NODES = 100_000;
 /** The parser indexes all lines for each error, and splits block scalars into lines. */

@@ -54,9 +54,12 @@ const isNamed = (type: CelType | undefined, name: string): boolean =>
   type !== undefined && typeText(type) === name;
 const isText = (name: string): boolean => name === "string" || name === "bytes";
 
-/** For functions that read their whole first argument. */
+/** Estimates the cost of a function that reads its whole first argument. */
 const reads = taking(1, ([text]) => ({ cost: textCost(text) }));
-/** For functions that read their whole first argument and return a text of the same length. */
+/**
+ * Estimates the cost of a function that reads its whole first argument and returns a text of the
+ * same length.
+ */
 const rewrites = taking(1, ([text]) => ({ cost: textCost(text), size: text.size }));
 /**
  * cel-go 0.26 only estimates text.matches(pattern), and not matches(text, pattern). A run is
@@ -74,8 +77,8 @@ const compares = taking(2, (args, { parameters }) => ({
 }));
 
 /**
- * For functions that look at each element once. Strings and bytes cost more, because comparing
- * reads them.
+ * Estimates the cost of a function that looks at each element once. Strings and bytes cost more,
+ * because comparing reads them.
  */
 const walks = taking(1, ([list]) => {
   const { type, max } = getElement(list);
@@ -95,14 +98,15 @@ const numberOr = ({ literal }: Estimate, otherwise: number): number =>
   typeof literal === "bigint" ? Math.max(Number(literal), 0) : otherwise;
 
 /**
- * For sorting and distinct, which compare all elements with one another. cel-go also uses the
- * number of comparisons as the size of the result.
+ * Estimates the cost of sorting and of distinct, which compare all elements with one another.
+ * cel-go also uses the number of comparisons as the size of the result.
  */
 export const comparesAll = ({ size }: Estimate, item: CelType | undefined): CallCost =>
   makesList(multiplySizes(size, size), item && isText(typeText(item)) ? 2 + TRAVERSAL : 2);
 
 /**
- * For functions of sets, which are lists. They search for each element of one list in the other.
+ * Returns the cost estimator for a set function. Sets are lists, and these functions search for
+ * each element of one list in the other.
  */
 const crosses = (factor: number): CallEstimator =>
   taking(2, ([a, b]) => ({ cost: plus(scaleCost(times(a.size.max, b.size.max), factor), 1) }));
@@ -164,7 +168,8 @@ const quotes = taking(1, ([text]) => ({
 }));
 
 /**
- * For functions that compare two addresses. An argument that is a string has to be parsed first.
+ * Returns the cost estimator for a function that compares two addresses. An argument that is a
+ * string has to be parsed first.
  */
 const containsAddress = (more: number): CallEstimator =>
   taking(2, (args, { parameters }) => ({

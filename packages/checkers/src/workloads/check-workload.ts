@@ -26,7 +26,7 @@ export interface Guarantees {
   readonly model: ModelName;
   /** Accepts duplicates in a set or a queue: at-least-once semantics. */
   readonly allowDuplicates?: boolean;
-  /** Also requires that two primaries never acknowledge writes at the same time. */
+  /** Whether to also require that two primaries never acknowledge writes at the same time. */
   readonly singlePrimary?: boolean;
 }
 
@@ -39,8 +39,8 @@ export interface WorkloadVerdict extends CheckResult {
   /** When that was. Missing if there was no write. */
   readonly outage?: Period;
   /**
-   * From the acknowledgment of the first lost write to that of the last (RPO). Missing if none was
-   * lost, or it is unknown which.
+   * The period between the acknowledgments of the first and the last lost write (RPO). It is
+   * missing if no write was lost, or if it is unknown which ones were.
    */
   readonly lostWindow?: Period;
 }

@@ -114,7 +114,7 @@ export const withoutReplicaReads = (history: History): History =>
 
 export const NO_FINAL_READ = "no final read succeeded, so it is unknown whether writes were lost";
 
-/** From the first completion of these operations to the last. */
+/** Returns the period from the first completion of these operations to the last. */
 export function getPeriod(operations: History): Period {
   const times = operations.map(({ completedMs }) => completedMs);
   return {

@@ -28,7 +28,7 @@ export interface ServedKind extends ResourceType<KubeObject> {
   shortNames: readonly string[];
   categories: readonly string[];
   verbs: readonly string[];
-  /** Such as "status" and "scale". */
+  /** The names of the kind's subresources, such as "status" and "scale". */
   subresources: readonly string[];
 }
 

@@ -37,7 +37,7 @@ export interface Generator {
   readonly files?: readonly string[];
   readonly envs?: readonly string[];
   readonly env?: string;
-  /** Only Secrets have one. */
+  /** The type of the generated Secret. ConfigMaps have no type. */
   readonly type?: string;
   readonly options?: GeneratorOptions;
 }

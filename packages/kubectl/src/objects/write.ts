@@ -59,7 +59,7 @@ export const writeFlags = (fieldManager: string) => ({
   ),
 });
 
-/** For commands that create objects. */
+/** Returns the flags of commands that create objects. */
 export const createFlags = (fieldManager: string) => ({
   ...writeFlags(fieldManager),
   ...VALIDATE,

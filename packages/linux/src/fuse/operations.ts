@@ -80,7 +80,7 @@ const bytes: Field<Buffer> = {
   decode: ([data, size]) => copyFrom(data as Pointer | null, Number(size)),
 };
 
-/** From struct fuse_file_info. */
+/** The size of struct fuse_file_info, and the offsets of its fields. */
 const FILE_INFO = { sizeBytes: 64, flags: 0, fh: 16 };
 const fileInfoField = (offset: number): Field<number> => ({
   types: ["void *"],
@@ -226,7 +226,7 @@ const reply = {
 };
 
 export interface Operation<Request, Result> {
-  /** Its position in struct fuse_lowlevel_ops. */
+  /** The operation's position in struct fuse_lowlevel_ops. */
   slot: number;
   /** The C types of the callback's parameters after the request. */
   types: string[];

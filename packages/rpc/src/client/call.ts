@@ -8,7 +8,7 @@ export const MAX_RESPONSE_BYTES = 1 << 30;
 
 /** The request headers of a call. */
 export interface CallHead {
-  /** Such as "/etcdserverpb.KV/Range". */
+  /** The path of the method, such as "/etcdserverpb.KV/Range". */
   readonly path: string;
   readonly metadata: Metadata;
   /**

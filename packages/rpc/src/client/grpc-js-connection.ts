@@ -188,7 +188,7 @@ class GrpcJsConnection implements Connection {
 const unavailable = (cause: Error) => new RpcError(Code.UNAVAILABLE, cause.message, {}, { cause });
 
 interface Target {
-  /** In gRPC's name syntax (grpc/doc/naming.md). */
+  /** The target's name, in gRPC's name syntax (grpc/doc/naming.md). */
   readonly name: string;
   /** Replaces the shortened path of a unix socket in a message by the one that the caller knows. */
   restorePath(message: string): string;

@@ -52,5 +52,5 @@ export class BinaryWriter extends StrictWriter {
   }
 }
 
-/** Beyond 2^53, this returns the nearest number. */
+/** Converts a 64-bit integer to a number. Beyond 2^53, the result is the nearest number. */
 export const longToNumber = (value: bigint | string): number => Number(value);

@@ -12,7 +12,7 @@ export interface Failable {
  */
 export class IncompleteRequests {
   private readonly maxBytes: number;
-  /** In the order in which the calls were first counted. */
+  /** The byte count of each call, in the order in which the calls were first counted. */
   private readonly bytesByCall = new Map<Failable, number>();
   private totalBytes = 0;
 

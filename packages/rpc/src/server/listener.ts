@@ -45,7 +45,7 @@ export interface ServerTls {
 export type Transport = "grpc-js" | "builtin";
 
 export interface ListenerOptions {
-  /** By default "builtin". */
+  /** The gRPC transport to use. Defaults to "builtin". */
   readonly transport?: Transport;
   /** Closes the connections of dead clients. Not needed for unix sockets. */
   readonly keepalive?: { readonly clock: Clock; readonly periodMs: number } | undefined;

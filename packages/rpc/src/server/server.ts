@@ -21,7 +21,7 @@ export const bind = <S extends Service>(service: S, handlers: Handlers<S>): Serv
 export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
   /** "host:port" or "unix:///path". With port 0 the system chooses a free port. */
   readonly address: string;
-  /** Without it, the server uses no TLS. */
+  /** The server's TLS settings. If they are missing, the server doesn't use TLS. */
   readonly tls?: ServerTls | undefined;
   readonly services: readonly ServiceBinding[];
   /** Maximum request size. Defaults to 16 MiB. */
@@ -31,7 +31,7 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
    * The services must have no client streams.
    */
   readonly authenticate?: Authenticate;
-  /** By default "grpc-js". */
+  /** The gRPC transport to use. Defaults to "grpc-js". */
   readonly transport?: Transport;
 }
 

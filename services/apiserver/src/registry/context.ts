@@ -39,7 +39,7 @@ export interface ServerContext {
   readonly validationThread?: Pick<ValidationThread, "validate"> | undefined;
   /** Finds webhooks and extension API servers. */
   readonly resolveService: ServiceResolver;
-  /** In the context of a client's write, this aborts when the client disconnects. */
+  /** Aborts when the client disconnects, if this is the context of a client's write. */
   readonly signal?: AbortSignal;
   /** Metrics for the work queues of the server's controllers. */
   readonly metrics?: ReconcilerMetrics;

@@ -238,7 +238,10 @@ export class EtcdStore {
     this.pendingFlushes.add(flush);
   }
 
-  /** While this is false, upstream's Cacher is not ready, and serves no stale reads. */
+  /**
+   * Whether the etcd member is considered to have a leader. While it has none, upstream's Cacher is
+   * not ready, and serves no stale reads.
+   */
   get hasLeader(): boolean {
     return this.feed.hasLeader;
   }

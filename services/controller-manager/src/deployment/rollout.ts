@@ -64,7 +64,9 @@ export class Rollout {
     return this.fenceposts.surge;
   }
 
-  /** At most the number of replicas. */
+  /**
+   * The number of pods that may be unavailable. It never exceeds the desired number of replicas.
+   */
   get maxUnavailable(): number {
     return this.desired === 0 ? 0 : Math.min(this.fenceposts.unavailable, this.desired);
   }

@@ -22,7 +22,10 @@ const FINALIZER = "kubernetes";
  * the deletion, so that none still admits objects when the content is deleted.
  */
 const DELETION_GRACE_MS = 5_000;
-/** Until remaining objects are checked again. Upstream waits this long for finalizers. */
+/**
+ * How long to wait before the remaining objects are checked again. Upstream waits this long for
+ * finalizers.
+ */
 const REQUEUE_MS = 8_000;
 /**
  * Retry interval while discovery of an extension server fails. Its recovery usually causes an event

@@ -7,7 +7,10 @@ import type { StatusCondition } from "@flotilla/controller";
  * may be skewed.
  */
 export interface Heartbeat {
-  /** These two change with each heartbeat. They are only compared, never interpreted as times. */
+  /**
+   * `posted` and `renewed` change with each heartbeat. They are only compared, never interpreted as
+   * times.
+   */
   posted: string;
   renewed: string;
   seenMs: number;

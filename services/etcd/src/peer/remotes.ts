@@ -3,10 +3,10 @@ import type { Member } from "../members.ts";
 import type { PeerTransport } from "./transport.ts";
 
 /**
- * Also connects to members that this member's log doesn't name yet (etcd's remotes). A lagging
- * member may have a leader that joined the cluster after the last entry in its log, and has to
- * respond to it to get the missing entries. A member sends its URLs when it connects, and they are
- * used until the log names it.
+ * Wraps a transport so that it also connects to members that this member's log doesn't name yet
+ * (etcd's remotes). A lagging member may have a leader that joined the cluster after the last entry
+ * in its log, and has to respond to it to get the missing entries. A member sends its URLs when it
+ * connects, and they are used until the log names it.
  */
 export function withRemotes(inner: PeerTransport, self: NodeId): PeerTransport {
   const remotes = new Map<NodeId, Member>();

@@ -10,8 +10,8 @@ export interface EtcdutlDeps extends RestoreDeps {
 }
 
 /**
- * As the first argument, it means that the user ran `etcdctl snapshot restore` or `status`, which
- * accept the client's flags.
+ * The first argument if the user ran `etcdctl snapshot restore` or `status`, which accept the
+ * client's flags.
  */
 const AS_ETCDCTL = "--as-etcdctl";
 const CLIENT_FLAG = /^--(endpoints|cacert|cert|key|dial-timeout|command-timeout)(=|$)/;

@@ -40,7 +40,7 @@ export interface Attachment {
 
 export interface AttachInput {
   gateway: Gateway;
-  /** Those listeners of the Gateway that are valid. */
+  /** The valid listeners of the Gateway. */
   listeners: readonly GatewayListener[];
   route: AnyRoute;
   kind: string;

@@ -25,7 +25,7 @@ export interface Entry {
    * Gateway's port 80.
    */
   publicPort: number;
-  /** Certificates by host name. Undefined: the port speaks plain HTTP. */
+  /** Certificates by host name. If this is undefined, the port speaks plain HTTP. */
   certificates: HostTable<Certificate> | undefined;
   listeners: HostTable<Listener>;
   /** The response to requests without a route. */

@@ -41,7 +41,10 @@ interface AssumedAllocation {
   allocation: Allocation;
   /** The version of the written claim. */
   version: number;
-  /** For a claim that is just being created: until when (monotonic) the cache may not have it. */
+  /**
+   * The monotonic time until which the cache may lack the claim. It is set for a claim that is just
+   * being created.
+   */
   unseenUntilMs?: number | undefined;
 }
 
@@ -264,9 +267,9 @@ export class DraManager {
   }
 
   /**
-   * For a pod that needs no claim for its extended resources on the chosen node. An earlier attempt
-   * may have created one for another node, whose devices the kubelet couldn't prepare. `commit`
-   * then deletes it. Returns undefined if there is nothing to do.
+   * Returns a reservation for a pod that needs no claim for its extended resources on the chosen
+   * node. An earlier attempt may have created a claim for another node, whose devices the kubelet
+   * couldn't prepare. `commit` then deletes it. Returns undefined if there is nothing to do.
    */
   dropExtended(pod: Pod): Reservation | undefined {
     const leftovers = this.extendedClaimsOf(pod);

@@ -44,7 +44,7 @@ const MAX_LAG_CHECKS = 3;
 const LAG_CHECK_PERIOD_MS = 100;
 /** How long upstream's Cacher retries a watch that fails (MaxInternalErrorRetryDuration). */
 const MAX_LEADERLESS_MS = 30_000;
-/** That time only starts anew after a minute without such a failure. */
+/** How long there must be no failure for lack of a leader before MAX_LEADERLESS_MS starts over. */
 const LEADERLESS_RESET_MS = 60_000;
 const FIRST_KEY = Buffer.from(ETCD_PREFIX);
 const KEYS_END = prefixEnd(ETCD_PREFIX);

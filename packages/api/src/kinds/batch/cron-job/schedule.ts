@@ -17,7 +17,10 @@ export class CronError extends Error {
  * match.
  */
 export interface CronSchedule {
-  /** Only 0, unless the schedule has a field for seconds. */
+  /**
+   * The seconds at which the schedule fires. This is only 0, unless the schedule has a field for
+   * seconds.
+   */
   readonly seconds: ReadonlySet<number>;
   readonly minutes: ReadonlySet<number>;
   readonly hours: ReadonlySet<number>;
