@@ -128,7 +128,10 @@ function applyChange<T>(file: string, backup: string, change: (config: Kubeconfi
   return result;
 }
 
-/** Backups have the user's credentials, and `--state-dir .` puts them into a working tree. */
+/**
+ * Adds a .gitignore file to the directory of backups. Backups have the user's credentials, and
+ * `--state-dir .` puts them into a working tree.
+ */
 function hideFromGit(backups: string): void {
   const file = join(backups, GITIGNORE);
   if (readUserFile(file) === undefined) replaceUserFile(file, GITIGNORE_TEXT);

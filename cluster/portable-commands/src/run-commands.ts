@@ -65,7 +65,10 @@ export async function runCommands(
   }
 }
 
-/** A lazily imported command has its own copies of the error classes, so `instanceof` won't do. */
+/**
+ * Whether an error is a usage error. It compares names instead of using `instanceof`, because a
+ * lazily imported command has its own copies of the error classes.
+ */
 function isUsageError({ name, usage }: Partial<ControlError>): boolean {
   return name === "UsageError" || name === "InvalidFaultError" || usage === true;
 }

@@ -106,7 +106,7 @@ export function removeSystemFields(meta: ObjectMeta): void {
 }
 
 /**
- * A new object must not have a resourceVersion. Non-numeric values are ignored, as in upstream.
+ * Checks that a new object has no resourceVersion. Non-numeric values are ignored, as in upstream.
  * @throws ApiError without a reason
  */
 export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
@@ -549,7 +549,7 @@ function checkPreconditions(
   }
 }
 
-/** Upstream has its own code for the deletion of namespaces. */
+/** Whether the resource is `namespaces`. Upstream has separate code for their deletion. */
 const isNamespace = ({ group, resource }: ResourceDefinition): boolean =>
   group === "" && resource === "namespaces";
 

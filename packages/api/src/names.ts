@@ -32,7 +32,10 @@ function regexError(text: string, regex: string, ...examples: string[]): string 
   return `${text} (e.g. ${list}regex used for validation is '${regex}')`;
 }
 
-/** Upstream has two messages for this. The one with "bytes" is for labels and qualified names. */
+/**
+ * Returns the message for a name that is too long. Upstream has two such messages. The one with
+ * "bytes" is for labels and qualified names.
+ */
 const tooLong = (max: number): string => `must be no more than ${max} characters`;
 const maxLength = (max: number): string => `must be no more than ${max} bytes`;
 

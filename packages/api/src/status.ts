@@ -85,8 +85,8 @@ export function apiError(reason: StatusReason, message: string, details?: Status
 }
 
 /**
- * Some of upstream's errors have the HTTP code 500 but no reason. kubectl then prints "Error from
- * server: ...".
+ * Returns an error with the HTTP code 500 but no reason, like some of upstream's errors. kubectl
+ * then prints "Error from server: ...".
  */
 export function errorWithoutReason(message: string): ApiError {
   return new ApiError({

@@ -173,7 +173,10 @@ class Pool {
     return [...this.byAddress.values()].flatMap((group) => [...group]);
   }
 
-  /** The pool must not be empty. */
+  /**
+   * Returns the oldest connection of the address that has the most connections. The pool must not
+   * be empty.
+   */
   oldestOfBusiestAddress(): Tracked {
     let busiest = new Set<Tracked>();
     for (const group of this.byAddress.values()) if (group.size > busiest.size) busiest = group;

@@ -53,6 +53,9 @@ export class MutationCache<T> {
   }
 }
 
-/** The resourceVersions of one resource are increasing numbers (KEP-5504). */
+/**
+ * Whether `a` is an older version than `b`. The resourceVersions of one resource are increasing
+ * numbers (KEP-5504).
+ */
 const isOlder = (a: Stored<unknown>, b: Stored<unknown>): boolean =>
   Number(a.metadata.resourceVersion) < Number(b.metadata.resourceVersion);

@@ -3,7 +3,7 @@ import { editDistance } from "@flotilla/base";
 import type { Text } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
-/** Longer names may have more typos. */
+/** Returns how many typos a name may have. The limit grows with the name's length. */
 const errorsMax = (name: string): number => Math.min(3, Math.max(1, Math.floor(name.length / 3)));
 
 /** Returns the closest candidate to `name`, or undefined if none is close enough. */

@@ -49,7 +49,8 @@ const DEVICE = objectType("kubernetes.DRADevice", {
 });
 
 /**
- * The type of an attribute is only known when a device is compared, so a selector may return one.
+ * Compiles a device selector. Its result may be a bool or of unknown type, because the type of an
+ * attribute is only known when a device is compared.
  */
 export function compileDeviceSelector(expression: string): Compiled {
   const compiled = compileTo(expression, { device: DEVICE }, [], { binds: true });

@@ -148,7 +148,10 @@ export class PolicyCompiler {
     return this.compile(expression, ["bool"]);
   }
 
-  /** A messageExpression can't use the authorizer, because any user may see the message. */
+  /**
+   * Compiles a messageExpression. It can't use the authorizer, because any user may see the
+   * message.
+   */
   message(expression: string): Compiled {
     const { authorizer: _, "authorizer.requestResource": __, ...names } = this.names;
     return compileTo(expression, this.withVariables(names), this.expected(["string"]));

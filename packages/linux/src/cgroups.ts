@@ -86,7 +86,10 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
   const problem = probe(v2, root, bases);
   const pidsBase = v2 ? bases[0]! : join(root, "pids", parent);
 
-  /** Few pods have this limit, so only those depend on the controller. Returns the cgroup. */
+  /**
+   * Sets a cgroup's limit of processes, and returns the cgroup's directory. The pids controller is
+   * only required here, because few pods have this limit.
+   */
   const limitPids = (id: string, limit: string): string => {
     const dir = join(pidsBase, id);
     if (v2) {

@@ -252,7 +252,7 @@ function addDevice(control: number, number: number): void {
   unlessErrorCode(["EEXIST"], () => ioctl(control, LOOP_CTL_ADD, number));
 }
 
-/** The kernel doesn't delete a device that is attached or open. */
+/** Deletes a loop device, unless it is attached or open, in which case the kernel refuses. */
 function deleteDevice(control: number, number: number): void {
   unlessErrorCode(["EBUSY", "ENODEV"], () => ioctl(control, LOOP_CTL_REMOVE, number));
 }
@@ -272,7 +272,10 @@ const listDevices = (): number[] =>
 
 const isAttached = (number: number): boolean => existsSync(`/sys/block/loop${number}/loop`);
 
-/** Each device is followed by the minor numbers of its partitions. */
+/**
+ * Returns how many minor numbers each loop device takes: one for itself, and one for each possible
+ * partition.
+ */
 function readMinorsPerDevice(): number {
   const partitions = unlessErrorCode(["ENOENT"], () =>
     readFileSync("/sys/module/loop/parameters/max_part", "utf8"),

@@ -390,7 +390,10 @@ interface Reader {
   stateDir: string;
 }
 
-/** A reader's disk may have failed, and then none of its containers runs. */
+/**
+ * Returns the paths of the records in a directory. An I/O error counts as no records, because none
+ * of a reader's containers runs if its disk has failed.
+ */
 function listRecords(dir: string): string[] {
   const names = unlessErrorCode(["ENOENT", "ENOTDIR", "EIO"], () => readdirSync(dir)) ?? [];
   return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(dir, name));
@@ -407,8 +410,8 @@ function readJson<T>(file: string): T | undefined {
 }
 
 /**
- * Unlike `!existsSync`, this is false for a path that can't be examined, such as one of another
- * user.
+ * Whether a path certainly doesn't exist. Unlike `!existsSync`, this is false for a path that can't
+ * be examined, such as one of another user.
  */
 function isMissing(path: string): boolean {
   try {

@@ -10,7 +10,7 @@ const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
 
 export const toDer = (value: unknown): Buffer => Buffer.from(AsnConvert.serialize(value));
 
-/** The library takes bytes as an ArrayBuffer of exactly their length. */
+/** Copies bytes into an ArrayBuffer of exactly their length, as the library requires. */
 export const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
 /** @throws Error if the bytes are not exactly one value of this type, or exceed the limits */

@@ -178,8 +178,8 @@ function parseCa(signer: KeyPair): ParsedCa {
 }
 
 /**
- * The extension must have at least one bit set, so it is left out if there is none (RFC 5280,
- * section 4.2.1.3).
+ * Returns the key usage extension. It must have at least one bit set, so it is left out if there
+ * are no usages (RFC 5280, section 4.2.1.3).
  */
 function keyUsageExtensions(usages: readonly KeyUsage[]): Extension[] {
   const flags = usages.reduce((all, usage) => all | KEY_USAGE_FLAG[usage], 0);

@@ -103,7 +103,8 @@ export function encodeAltNames(
 }
 
 /**
- * Names of other types are dropped, as in upstream.
+ * Decodes the DNS names, IP addresses, email addresses and URIs among the alternative names. Names
+ * of other types are dropped, as in upstream.
  * @throws Error if a name is malformed
  */
 export function decodeAltNames(names: readonly GeneralName[]): AltNames {
@@ -122,7 +123,10 @@ export function decodeAltNames(names: readonly GeneralName[]): AltNames {
   };
 }
 
-/** The library would accept CIDRs, and misreads IPv6 addresses that end in dotted decimal. */
+/**
+ * Returns the canonical form of an IP address. The library would accept CIDRs, and misreads IPv6
+ * addresses that end in dotted decimal.
+ */
 function canonicalIp(text: string): string {
   const address = parseIp(text);
   if (!address) throw new Error("x509: SAN iPAddress is malformed");

@@ -19,7 +19,10 @@ export class RestClientMetrics {
     registers: [],
   });
 
-  /** This is a separate step, because a component needs its client before it has a registry. */
+  /**
+   * Adds the metrics to a registry. This is a separate step, because a component needs its client
+   * before it has a registry.
+   */
   register(registry: Registry): void {
     registry.registerMetric(this.requests);
     registry.registerMetric(this.duration);

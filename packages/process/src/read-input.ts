@@ -67,7 +67,10 @@ export function readSavedFile<T>(path: string, shape: Shape): T | undefined {
   }
 }
 
-/** The size isn't known in advance, since a pipe or a device has none. */
+/**
+ * Reads a file in chunks until its end. The size isn't known in advance, since a pipe or a device
+ * has none.
+ */
 function readToEnd(fd: number): Buffer {
   const chunks: Buffer[] = [];
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);

@@ -73,8 +73,8 @@ function abortTransfer(core: Core, role: LeaderRole): void {
 }
 
 /**
- * Only one membership change may be in progress, so the last one must have been applied
- * (dissertation §4.1).
+ * Whether the leader may propose a membership change. Only one may be in progress, so the last one
+ * must have been applied (dissertation §4.1).
  */
 export function mayProposeConf(core: Core, role: LeaderRole): boolean {
   return role.pendingConfIndex <= core.log.applied;

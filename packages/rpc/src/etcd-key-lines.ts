@@ -13,7 +13,7 @@ export interface KeyLine {
 
 const NEWLINE = 0x0a;
 
-/** Keys and values are written in base64. */
+/** Formats each key as one line of JSON. Keys and values are written in base64. */
 export function formatKeyLines(keys: readonly KeyLine[]): Buffer {
   const lineOf = (each: KeyLine) =>
     JSON.stringify({

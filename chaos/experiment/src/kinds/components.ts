@@ -89,8 +89,8 @@ function matchingPods(
 }
 
 /**
- * Users can edit the records of chosen targets, so only pods in the namespaces that the author was
- * authorized for count.
+ * Returns the pods that were already chosen as targets. Users can edit the records of chosen
+ * targets, so pods only count if they are in a namespace that the author was authorized for.
  */
 function chosenPods(
   selector: PodSelector,

@@ -1,4 +1,4 @@
-/** Arrays are records, too. */
+/** Whether a value is an object. Arrays count, too. */
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null;
 

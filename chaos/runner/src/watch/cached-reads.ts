@@ -13,7 +13,10 @@ export interface CachedRead {
 export class CountTimes {
   private readonly acknowledgedMs: number[] = [];
 
-  /** Counts begin at 0, and each is one more than the last. */
+  /**
+   * Records when the next count was acknowledged. Counts begin at 0, and each is one more than the
+   * last.
+   */
   add(atMs: number): void {
     this.acknowledgedMs.push(atMs);
   }

@@ -83,7 +83,10 @@ export async function findReplicas(
     .sort((a, b) => a.name.localeCompare(b.name, "en"));
 }
 
-/** Charts often have one StatefulSet for the primary, and another for its replicas. */
+/**
+ * Whether two pods are replicas of the same server. They need not have the same controller, because
+ * charts often have one StatefulSet for the primary, and another for its replicas.
+ */
 function arePeers(a: Pod, b: Pod): boolean {
   const share = (get: (pod: Pod) => string | number | undefined) =>
     get(a) !== undefined && get(a) === get(b);

@@ -94,7 +94,8 @@ export async function installRelease(
 }
 
 /**
- * Components and snapshots may use the installed programs, so none is replaced.
+ * Adds the programs that an installed release lacks. Components and snapshots may use the installed
+ * programs, so none is replaced.
  * @throws SpecError if one differs
  */
 async function addMissingPrograms(from: string, to: string, release: Release): Promise<void> {

@@ -77,8 +77,8 @@ async function openHostPorts({ cluster }: Context, { steps }: LaunchOptions): Pr
 }
 
 /**
- * Thousands of registrations would delay the real nodes, so hollow ones start afterward. They do so
- * even if a real one isn't Ready.
+ * Waits until the real nodes are Ready, and then starts the hollow nodes, even if the wait has
+ * failed. Hollow nodes start last because thousands of registrations would delay the real nodes.
  */
 function waitForRealNodes({ cluster, deps, host }: Context, options: ReadyOptions): Promise<void> {
   return host.waitUntilReady(cluster, deps, options).finally(() => cluster.hollow.start());

@@ -87,8 +87,8 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
 }
 
 /**
- * Under Docker Compose, this network namespace is the cluster's gateway. Returns the ranges in
- * which it then has addresses and routes.
+ * Returns the ranges in which this network namespace has addresses and routes because it is the
+ * cluster's gateway, as it is under Docker Compose. Otherwise the list is empty.
  */
 function ownRanges(network: Network): string[] {
   const isGateway = networkInterfaces()["lo"]?.some(

@@ -4,7 +4,10 @@
 import { buildFlags, buildNodes, type ClusterDocument } from "@flotilla/cluster-spec";
 import { listNewMounts } from "../config/index.ts";
 
-/** Flags can name files of the host, which components then read, write or run. */
+/**
+ * Describes the access to the host that a cluster file asks for. This includes flags, because they
+ * can name files of the host, which components then read, write or run.
+ */
 export function clusterHostAccess(file: ClusterDocument): string[] {
   const nodes = buildNodes(file.nodes ?? []);
   const describeFlags = (owner: string, values: Record<string, string> = {}) =>

@@ -302,7 +302,10 @@ export class SnapshotStore {
     throw new UsageError(`there is no snapshot "${name}"; ${hint}`);
   }
 
-  /** Files aren't ours. A user may have exported a snapshot to here. */
+  /**
+   * Returns the names of the store's subdirectories. Files are ignored, because a user may have
+   * exported a snapshot into this directory.
+   */
   private directories(): string[] {
     const entries =
       unlessErrorCode(["ENOENT"], () => readdirSync(this.directory, { withFileTypes: true })) ?? [];

@@ -19,7 +19,7 @@ export const BAD_ARGS = 128;
 
 /** Formats an ID. IDs are uint64 values: decimal strings in the API, hexadecimal in the output. */
 export const hex = (id: string): string => BigInt.asUintN(64, BigInt(id)).toString(16);
-/** Leases are always shown with 16 digits. */
+/** Formats a lease ID as 16 hexadecimal digits. */
 export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
 
 /**

@@ -18,7 +18,10 @@ export const isReserved = (namespace: string): boolean =>
   /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) ||
   clusterOfWorks(namespace) !== undefined;
 
-/** Names of RBAC objects may contain ":", which other names must not. */
+/**
+ * Converts a name to lower case, and replaces each ":" with ".". Names of RBAC objects may contain
+ * ":", but other names must not.
+ */
 const sanitize = (name: string): string => name.replaceAll(":", ".").toLowerCase();
 
 /** Returns the name of the ResourceBinding for an object, such as "web-deployment". */

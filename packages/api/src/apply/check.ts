@@ -64,7 +64,10 @@ class Check {
     }
   }
 
-  /** No two items may have the same key, since managers own items by their keys. */
+  /**
+   * Checks the items of a set or a list map. No two items may have the same key, since managers own
+   * items by their keys.
+   */
   private items(shape: Shape & { kind: "set" | "list-map" }, items: unknown[], path: string): void {
     const seen = new Set<string>();
     for (const [index, item] of items.entries()) {

@@ -94,8 +94,9 @@ const changesObjectKind = (shape: Shape, before: unknown, after: unknown): boole
   !(isEmpty(before) && isEmpty(after));
 
 /**
- * The object's members are added or removed, and the value itself is modified. A null counts as an
- * object without members.
+ * Returns the difference for a schemaless value that changes to or from an object. The object's
+ * members are added or removed, and the value itself is modified. A null counts as an object
+ * without members.
  */
 function differInKind(shape: Shape, before: unknown, after: unknown): Difference {
   const children = differInMembers(

@@ -66,7 +66,10 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const shared = elements.filter((element) => first.has(element));
   let nextShared = 0;
 
-  /** Live items with duplicate keys can't be merged, so the applied item replaces them all. */
+  /**
+   * Merges an applied item into the result. Live items with duplicate keys can't be merged, so the
+   * applied item replaces them all.
+   */
   const take = (element: string, index: number) => {
     done.add(element);
     if (shared[nextShared] === element) nextShared++;

@@ -8,7 +8,10 @@ import { validatePart } from "./validate.ts";
 /** Wraps a fragment of metadata, kind or apiVersion in a complete resource. */
 type Wrap = (part: unknown) => Record<string, unknown>;
 
-/** Defaults inside additionalProperties have no effect, so they aren't checked. */
+/**
+ * Validates the defaults in a schema and its subschemas. Defaults inside additionalProperties have
+ * no effect, so they aren't checked.
+ */
 export function validateDefaults(
   schema: Structural,
   path: string,
@@ -38,8 +41,8 @@ const withType: Wrap = (fields) => ({
 });
 
 /**
- * A default in metadata may have fields that the schema doesn't name, since the rules for all
- * metadata apply to it.
+ * Validates the default of one schema. A default in metadata may have fields that the schema
+ * doesn't name, since the rules for all metadata apply to it.
  */
 function validateDefault(
   schema: Structural,

@@ -99,11 +99,17 @@ function isString(value: unknown, field: string, errors: FieldErrors): value is 
   return typeof value === "string" && value !== "";
 }
 
-/** More characters follow a prefix, so it may be "." or "..". */
+/**
+ * Returns the errors in a name or a name prefix. A prefix may be "." or "..", because more
+ * characters follow it.
+ */
 const nameErrors = (name: string, isPrefix: boolean): string[] =>
   pathSegmentErrors(isPrefix ? `${name}x` : name);
 
-/** Embedded objects need no name. Whether their kind has namespaces isn't known. */
+/**
+ * Validates the metadata of an embedded object. The name and the namespace are both optional, since
+ * it isn't known whether the object's kind is namespaced.
+ */
 function validateMetadata(metadata: ObjectMeta, prefix: string, errors: FieldErrors): void {
   const found = new FieldErrors();
   const rules = { namespaced: Boolean(metadata.namespace), strategy: { nameErrors } };

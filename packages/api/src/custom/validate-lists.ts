@@ -63,7 +63,7 @@ function mustBe(
   return false;
 }
 
-/** Items of a set must be atomic, because they are compared as a whole. */
+/** Checks that the items of a set are atomic, because they are compared as a whole. */
 function validateAtomicItems(items: JsonSchema, path: string, errors: FieldErrors): void {
   const why = "must be atomic as item of a list with x-kubernetes-list-type=set";
   const { type, "x-kubernetes-list-type": listType, "x-kubernetes-map-type": mapType } = items;
@@ -76,7 +76,10 @@ function validateAtomicItems(items: JsonSchema, path: string, errors: FieldError
   }
 }
 
-/** The keys of a list map must be scalars that every item has, so that they identify the items. */
+/**
+ * Validates the keys of a list map. The keys of a list map must be scalars that every item has, so
+ * that they identify the items.
+ */
 function validateKeys(
   keys: readonly string[],
   items: unknown,

@@ -382,8 +382,8 @@ function validateMembers(
 }
 
 /**
- * The subschemas of allOf, anyOf, oneOf and not aren't correlated with the old value, so their
- * errors are ratcheted only if the entire value is unchanged.
+ * Validates a value against allOf, anyOf, oneOf and not. Their subschemas aren't correlated with
+ * the old value, so their errors are ratcheted only if the entire value is unchanged.
  */
 function validateLogic(
   schema: JsonSchema,

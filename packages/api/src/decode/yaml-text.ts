@@ -43,8 +43,8 @@ function readMaps(text: string, strict: boolean): YamlText {
 }
 
 /**
- * JSON is also YAML, but its own parser is several times faster. Go clients send applied
- * configurations as JSON.
+ * Parses a text as a JSON object, or returns undefined if it isn't one. JSON is also YAML, but the
+ * JSON parser is several times faster, and Go clients send applied configurations as JSON.
  */
 function readAsJson(text: string): unknown {
   if (!text.startsWith("{")) return undefined;

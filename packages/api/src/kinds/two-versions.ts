@@ -58,7 +58,10 @@ function convertAutoscaler(obj: KubeObject, apiVersion: string): KubeObject {
   return converted as KubeObject;
 }
 
-/** The result of a merge still has the values as the client wrote them, such as nulls. */
+/**
+ * Decodes the result of a merge, which still has the values as the client wrote them, such as
+ * nulls.
+ */
 function decoded(def: ResourceDefinition, obj: KubeObject): KubeObject {
   const reject = (problem: string) => errorWithoutReason(unconvertible(def, problem));
   return decodeTree(def, cloneJson(obj), undefined, { converted: true, reject }).object;

@@ -90,7 +90,10 @@ function structFrom(type: StructType, value: unknown): unknown {
   return tree;
 }
 
-/** In annotations, field names are case-insensitive. Unknown fields are dropped. */
+/**
+ * Returns a value from an annotation with its field names spelled as in the schema. In annotations,
+ * field names are case-insensitive. Unknown fields are dropped.
+ */
 function withCanonicalNames(type: StructType, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item) => withCanonicalNames(type, item));
   if (!isObject(value)) return value;

@@ -184,7 +184,10 @@ function patched(
   };
 }
 
-/** Upstream doesn't find the name in an object without a version. */
+/**
+ * Returns upstream's error for a patched object without a version, in which upstream doesn't find
+ * the name.
+ */
 const missingNameError = ({ metadata }: KubeObject): ApiError =>
   apiError(
     "BadRequest",

@@ -12,7 +12,10 @@ const LENGTH_DELIMITED = 2;
 
 export const writeInt = (writer: Writer, number: number, value: number | bigint): void =>
   void writer.varint(number * 8 + VARINT).varint(value);
-/** Integers beyond 2^53 are parsed as bigints, also where the schema has a float. */
+/**
+ * Writes a double field. The value may be a bigint, because integers beyond 2^53 are parsed as
+ * bigints, even where the schema has a float.
+ */
 export const writeDouble = (writer: Writer, number: number, value: number | bigint): void =>
   void writer.varint(number * 8 + DOUBLE).double(Number(value));
 export const writeText = (writer: Writer, number: number, value: string): void =>

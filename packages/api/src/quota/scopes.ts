@@ -62,7 +62,10 @@ function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod:
   }
 }
 
-/** While a claim's volume moves from one class to another, the claim counts for both. */
+/**
+ * Whether a claim matches a quota scope. While a claim's volume moves from one class to another,
+ * the claim counts for both.
+ */
 function claimInScope(
   { scopeName, operator, values = [] }: ScopeRequirement,
   claim: PersistentVolumeClaim,

@@ -18,7 +18,10 @@ function truncate(value: number): bigint {
   return BigInt(Math.trunc(value));
 }
 
-/** As in cel-go, doubles at the very limits of int64 count as out of range. */
+/**
+ * Converts a double to an int. As in cel-go, doubles at the very limits of int64 count as out of
+ * range.
+ */
 function doubleToInt(value: number): bigint {
   if (value <= -(2 ** 63) || value >= 2 ** 63) throw new EvaluationError("integer overflow");
   return int(truncate(value));

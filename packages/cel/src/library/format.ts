@@ -222,7 +222,7 @@ function formatValue(value: Value): string {
   return `{${entries.map((entry) => entry.join(":")).join(", ")}}`;
 }
 
-/** Inside of lists and maps, values are written as in an expression. */
+/** Formats a value inside a list or a map, where it is written as in an expression. */
 function elementText(value: Value): string {
   if (typeof value === "number" && Number.isFinite(value)) return toFixedEven(value, 6);
   const text = formatValue(value);

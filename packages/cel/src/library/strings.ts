@@ -26,8 +26,8 @@ const unitsBefore = (text: string, rune: bigint): number => {
 };
 
 /**
- * An empty text is found at any position. Nothing else is found from the end on, in either
- * direction.
+ * Returns the position of `part` in `text`, or -1. An empty `part` is found at any position.
+ * Anything else is not found if `from` is at or beyond the end, in either direction.
  */
 function search(
   text: string,
@@ -47,7 +47,8 @@ const ASCII_LOWER = (text: string): string => text.replace(/[A-Z]+/g, (part) => 
 const SPACE = /[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/;
 
 /**
- * A regular expression for spaces at the end would take quadratic time for spaces in the middle.
+ * Removes leading and trailing spaces. A regular expression for spaces at the end would take
+ * quadratic time for spaces in the middle.
  */
 function trim(text: string): string {
   let start = 0;

@@ -93,7 +93,10 @@ export const kvModel: KvModel = {
     `${describeInput(input)} -> ${output ? describeOutput(output) : "?"}`,
 };
 
-/** A delete without a recorded count may have deleted something. */
+/**
+ * Whether a step has certainly changed nothing. A delete without a recorded count may have deleted
+ * something.
+ */
 const isReadStep = (step: KvStep, output: KvOutput | undefined): boolean =>
   step.kind === "get" ||
   (step.kind === "delete" && output?.kind === "delete" && output.deleted === 0);

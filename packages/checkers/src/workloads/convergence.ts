@@ -46,7 +46,10 @@ export function findDivergence(history: History, model: ModelName): Anomaly[] {
   return [{ kind: "diverged", summary: sentences.join("; "), operations }];
 }
 
-/** The order of elements doesn't matter, and duplicates are an anomaly of their own. */
+/**
+ * Returns a string by which to compare the values of reads. It ignores the order of elements, and
+ * also duplicates, which are a separate anomaly.
+ */
 function fingerprint({ value }: ClientOperation): string {
   return String(Array.isArray(value) ? [...new Set(value)].sort((a, b) => a - b) : (value ?? 0));
 }

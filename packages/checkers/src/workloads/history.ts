@@ -108,7 +108,10 @@ export const lastFinalReads = (history: History): History => [
   ...new Map(history.filter(isFinalRead).map((read) => [readerName(read), read])).values(),
 ];
 
-/** A replica may lag, so a model's guarantees only apply to what clients get in their usual way. */
+/**
+ * Returns a history without the reads from specific replicas. A replica may lag, so a model's
+ * guarantees only apply to what clients get in their usual way.
+ */
 export const withoutReplicaReads = (history: History): History =>
   history.filter(({ replica }) => replica === undefined);
 

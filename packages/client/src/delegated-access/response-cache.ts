@@ -16,7 +16,10 @@ export class ResponseCache<T> {
     this.ttlMs = ttlMs;
   }
 
-  /** A failed request is not cached, so the next one is sent again. */
+  /**
+   * Returns the cached response for a key, or calls `load` and caches its result. A failed request
+   * is not cached, so the next one is sent again.
+   */
   get(key: string, load: () => Promise<T>): Promise<T> {
     const known = this.responses.get(key);
     if (known && known.untilMs > this.clock.monotonic()) return known.response;

@@ -200,8 +200,9 @@ export class LeaderElector {
   }
 
   /**
-   * Each renewal has the whole renew deadline from its first attempt, even if another process holds
-   * the lease by then. A leader that was paused therefore works on beside its successor.
+   * Keeps renewing the lease as client-go does. Each renewal has the whole renew deadline from its
+   * first attempt, even if another process holds the lease by then. A leader that was paused
+   * therefore keeps working alongside its successor.
    */
   private async renewLikeClientGo(signal: AbortSignal): Promise<void> {
     const { clock } = this.deps;

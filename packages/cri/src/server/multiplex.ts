@@ -34,8 +34,8 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
   const each = async <T>(list: (b: Backend) => Promise<T[]>): Promise<T[]> =>
     (await Promise.all(ordered.map(list))).flat();
   /**
-   * Each handler has a condition such as ProcessLimitsEnforced. The default handler's is also
-   * reported as LimitsEnforced.
+   * Returns the conditions of a backend. Each handler has a condition such as
+   * ProcessLimitsEnforced. The default handler's is also reported as LimitsEnforced.
    */
   const conditionsOf = async (backend: Backend) => {
     const conditions = await backend.conditions();

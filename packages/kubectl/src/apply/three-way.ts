@@ -54,8 +54,8 @@ function compareField(
 }
 
 /**
- * With the retainKeys strategy, the server clears all fields that the manifest doesn't set, because
- * they are mutually exclusive.
+ * Returns the three-way patch for a field that is an object. With the retainKeys strategy, the
+ * server clears all fields that the manifest doesn't set, because they are mutually exclusive.
  */
 function compareObjects(field: Field | undefined, [last, modified, live]: Three<Obj>): Obj {
   const schema = field?.ref === undefined ? undefined : findStruct(field.ref);

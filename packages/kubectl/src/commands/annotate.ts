@@ -32,7 +32,7 @@ export const annotate = command({
 });
 
 /**
- * The value of an annotation may contain "=".
+ * Parses the arguments "KEY=VALUE" and "KEY-". The value of an annotation may contain "=".
  * @throws CommandError
  */
 function parseAnnotations(specs: readonly string[]): Pairs {

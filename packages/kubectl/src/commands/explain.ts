@@ -85,7 +85,8 @@ export const explain = command({
 });
 
 /**
- * A resource name may contain dots, as in "widgets.example.com.spec", so the longest match wins.
+ * Splits an argument into a kind and a field path. A resource name may contain dots, as in
+ * "widgets.example.com.spec", so the longest match wins.
  */
 async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
   const parts = split(text, ".");

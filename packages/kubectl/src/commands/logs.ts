@@ -162,7 +162,7 @@ async function printLog(
   }
 }
 
-/** The last line may lack a newline. */
+/** Prints a stream line by line. The last line may lack a newline. */
 async function printLines(
   chunks: AsyncIterable<Uint8Array>,
   print: (line: string) => void,

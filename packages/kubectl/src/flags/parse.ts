@@ -84,8 +84,8 @@ function longFlag(flags: Flags, token: string, next: string | undefined): Settin
 }
 
 /**
- * Several short flags can share a dash, such as -it. The rest of the token is the value of the
- * first one that needs a value.
+ * Parses a token of short flags. Several short flags can share a dash, such as -it. The rest of the
+ * token is the value of the first one that needs a value.
  */
 function shortFlags(flags: Flags, token: string, next: string | undefined): Setting[] {
   const settings: Setting[] = [];

@@ -119,13 +119,19 @@ export const tableOfOne = async (
     }),
   );
 
-/** To sort by any field, the server must send whole objects with the rows. */
+/**
+ * Returns the Accept header and the query with which to request a table. To sort by any field, the
+ * server must send whole objects with the rows.
+ */
 export const tableRequest = ({ flags }: GetCall) => ({
   accept: flags["server-print"] ? TABLE_TYPE : undefined,
   query: flags["sort-by"] && flags["server-print"] ? { includeObject: "Object" } : {},
 });
 
-/** Without a table from the server, only the names and ages are known. */
+/**
+ * Returns a response as a table. If the server didn't send a table, the result only has names and
+ * ages.
+ */
 export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTable {
   if (isObject(response) && response["kind"] === "Table") {
     return { kind, table: response as unknown as Table }; // the server's own type

@@ -193,7 +193,10 @@ class Target {
     throw new CommandError("must specify one of patch and path in\n{}\n");
   }
 
-  /** Replacements can also be in a separate file. */
+  /**
+   * Returns the replacements of an entry, which is either a replacement itself or the path of a
+   * file with replacements.
+   */
   private async replacements(one: Replacement): Promise<readonly Replacement[]> {
     if (!one.path) return [one];
     const documents = readDocuments(await this.text(one.path), one.path).flat();

@@ -8,7 +8,8 @@ export const splitDocuments = (text: string): string[] =>
   text.split(/^---(?:[ \t].*)?$/m).filter((document) => /^[^#\n]*\S/m.test(document));
 
 /**
- * The limits of request bodies don't apply here: a file may hold a List with any number of objects.
+ * Parses a JSON or YAML document. The limits of request bodies don't apply here: a file may hold a
+ * List with any number of objects.
  */
 function readDocument(text: string): unknown {
   if (text.startsWith("{")) {

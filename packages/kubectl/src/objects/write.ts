@@ -125,7 +125,10 @@ export const createObject = (
     query,
   });
 
-/** As upstream, this lets the output of `kubectl get` be created again. */
+/**
+ * Returns an object without its resourceVersion. As in upstream, this lets users create an object
+ * from the output of `kubectl get`.
+ */
 function withoutResourceVersion(object: KubeObject): KubeObject {
   const { resourceVersion: _, ...metadata } = object.metadata;
   return { ...object, metadata };

@@ -43,7 +43,7 @@ export function floatText(value: number, precision?: number): string {
   return `${short}e${exponentText(power)}`;
 }
 
-/** Go's exponents have two digits at least. */
+/** Formats an exponent as Go does, with a sign and at least two digits. */
 export const exponentText = (power: number): string =>
   `${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 

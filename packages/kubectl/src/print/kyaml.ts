@@ -47,7 +47,10 @@ const keyText = (key: string): string =>
 
 const SHORT: Record<string, string> = { "\n": "\\n", "\t": "\\t" };
 
-/** Each line of a string is written on its own line. A backslash preserves leading spaces. */
+/**
+ * Formats a string in double quotes. Each line of a string is written on its own line. A backslash
+ * preserves leading spaces.
+ */
 function text(value: string, level: number): string {
   const written = (line: string) =>
     [...line].map((char) => (char === "\t" ? char : escaped(char))).join("");

@@ -84,7 +84,7 @@ interface Row {
   object: KubeObject | null;
 }
 
-/** A cell has only one line. */
+/** Formats a table cell. A text with several lines is truncated after the first. */
 function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return "";
   if (typeof cell !== "string") return goText(cell);

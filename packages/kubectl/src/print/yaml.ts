@@ -38,7 +38,9 @@ function block(value: object, indent: number): string {
     .join("");
 }
 
-/** The first key of a map is on the same line as the dash. */
+/**
+ * Formats a list item, without its dash. The first key of a map is on the same line as the dash.
+ */
 function inItem(item: unknown, indent: number): string {
   if (isEmpty(item) || typeof item !== "object" || item === null) {
     return ` ${scalar(item, indent + 2, indent + 2)}`;

@@ -145,7 +145,7 @@ export class Server {
     }
   }
 
-  /** Each warning is shown once for a command. */
+  /** Shows the warnings in a response's header. Each warning is shown only once per command. */
   private showWarnings(header: string | string[] | undefined): void {
     for (const line of [header ?? []].flat()) {
       for (const [, quoted = ""] of line.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {

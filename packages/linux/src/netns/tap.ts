@@ -59,7 +59,10 @@ function create(name: string): number {
   }
 }
 
-/** Any socket in the interface's network namespace can configure it; see netdevice(7). */
+/**
+ * Brings an interface up. Any socket in the interface's network namespace can configure it; see
+ * netdevice(7).
+ */
 function bringUp(name: string): void {
   const descriptor = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC);
   try {

@@ -2,7 +2,10 @@ import type * as grpc from "@grpc/grpc-js";
 import type { Metadata } from "../rpc-error.ts";
 import type { GrpcJs } from "./load.ts";
 
-/** grpc-js takes binary values as buffers, while `Metadata` has them in base64. */
+/**
+ * Converts metadata for grpc-js. grpc-js takes binary values as buffers, while `Metadata` has them
+ * in base64.
+ */
 export function toGrpcJs(library: GrpcJs, metadata: Metadata): grpc.Metadata {
   const converted = new library.Metadata();
   for (const [name, value] of Object.entries(metadata)) {

@@ -114,7 +114,10 @@ function checkCrd(
   }
 }
 
-/** Defaults inside of additionalProperties have no effect, so they aren't checked. */
+/**
+ * Checks the defaults in a schema and its subschemas. Defaults inside of additionalProperties have
+ * no effect, so they aren't checked.
+ */
 function checkDefaults(
   schema: Structural,
   path: string,

@@ -136,7 +136,10 @@ export class ServiceAddresses {
     });
   }
 
-  /** The numbers of its records are offsets from the range's first address. */
+  /**
+   * Returns the allocation records of a range. Their numbers are offsets from the range's first
+   * address.
+   */
   private records(range: IpRange): AllocationRecords {
     return {
       ...IP_ADDRESSES,
@@ -165,8 +168,8 @@ export class ServiceAddresses {
 }
 
 /**
- * The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the
- * network address.
+ * Returns the offset of the last usable address in a range. The last address of an IPv4 CIDR is the
+ * broadcast address, so it isn't usable.
  */
 const getLastUsableOffset = (range: IpRange): bigint =>
   countAddresses(range) - (range.bits === 32 ? 2n : 1n);

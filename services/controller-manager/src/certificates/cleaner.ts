@@ -29,7 +29,10 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
   cleaner.queue.add(KEY);
 }
 
-/** The requester has an hour to fetch the result. An approver or a signer has a day to act. */
+/**
+ * Whether a CSR can be deleted. The requester has an hour to fetch the result. An approver or a
+ * signer has a day to act.
+ */
 function isObsolete({ metadata, status }: CertificateSigningRequest, nowMs: number): boolean {
   const { conditions = [], certificate } = status ?? {};
   const isOlder = (time: string | undefined, ageMs: number) =>

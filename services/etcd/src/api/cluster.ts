@@ -182,7 +182,8 @@ function checkCanAdd(replica: Replica, voter: boolean): void {
 }
 
 /**
- * The remaining members must have a running quorum. A member that is down may always be removed.
+ * Checks that a member can be removed. The remaining voters must have a quorum of started members.
+ * Unless the removed member is down, they must also have a quorum of active members.
  * @throws RpcError
  */
 function checkCanRemove(replica: Replica, removedId: number): void {

@@ -33,8 +33,8 @@ export class BcryptThread implements Bcrypt {
 }
 
 /**
- * The worker is next to this module: as a source file, compiled in the npm package, or as a bundle
- * next to etcd's bundle.
+ * Returns the URL of the worker's script. The worker is next to this module: as a source file,
+ * compiled in the npm package, or as a bundle next to etcd's bundle.
  */
 function workerUrl(): URL {
   const extension = /\/bcrypt-thread\.(ts|js)$/.exec(import.meta.url)?.[1] ?? "mjs";

@@ -45,7 +45,7 @@ const networks =
 
 const UNITS: Record<string, number> = { "": 1, k: 1 << 10, m: 1 << 20, g: 1 << 30 };
 
-/** Sizes are written as in nginx: "8m". */
+/** Parses a size that is written as in nginx, such as "8m", and returns it in bytes. */
 function parseSize(value: string): number {
   const [, amount, unit = ""] = /^(\d+)([kmg]?)$/i.exec(value) ?? [];
   const factor = UNITS[unit.toLowerCase()];

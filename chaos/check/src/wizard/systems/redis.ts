@@ -66,8 +66,8 @@ export const redis: System = {
 };
 
 /**
- * Sentinels are either sidecars, or pods of their own with the label of the same release or custom
- * resource.
+ * Returns the Sentinels that monitor these servers. They are either sidecars, or separate pods with
+ * the label of the same release or custom resource.
  */
 function findSentinels([{ pod, inventory }]: NonEmpty<Server>): Server[] {
   const sidecars = Server.allOf(pod, inventory).filter(isSentinel);

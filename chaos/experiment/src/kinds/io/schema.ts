@@ -52,7 +52,10 @@ const METHODS = [
   ...["setxattr", "getxattr", "listxattr", "removexattr"],
 ];
 
-/** Chaos Mesh's examples have both spellings. */
+/**
+ * Returns the methods as given and in upper case, because Chaos Mesh's examples have both
+ * spellings.
+ */
 const inBothCases = (methods: readonly string[]): string[] => [
   ...methods,
   ...methods.map((method) => method.toUpperCase()),

@@ -130,8 +130,8 @@ const startHash = (type: number, size: number): Hash =>
   createHash("sha256").update(`${type} ${size}\n`);
 
 /**
- * Chunks of zeros are left out. So holes needn't be read, and a copy that fills them has the same
- * checksum.
+ * Adds a chunk of a file to its checksum, unless the chunk only has zeros. Holes therefore needn't
+ * be read, and a copy that fills them has the same checksum.
  */
 function hashChunk(hash: Hash, offset: number, data: Buffer): void {
   if (!data.equals(ZEROS.subarray(0, data.length))) hash.update(`${offset}\n`).update(data);

@@ -217,7 +217,10 @@ async function waitForApplication(scripts: DrillScripts, drill: Drill): Promise<
   );
 }
 
-/** Users may change their own objects during a drill. */
+/**
+ * Returns the cluster's inventory without the user's own objects, which users may change during a
+ * drill.
+ */
 async function listProtectedObjects(env: DrillEnvironment, before: Before): Promise<Inventory> {
   const { objects, administrators } = await takeInventory(env.lab);
   const own = new Set(findUserObjects(before.inventory));

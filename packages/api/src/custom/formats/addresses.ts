@@ -2,8 +2,8 @@ import { parseCidr, parseIp } from "@flotilla/base";
 import { withoutZeros } from "../../validation/ip.ts";
 
 /**
- * Addresses with leading zeros are accepted, as in all of Kubernetes before 1.36. `::ffff:10.0.0.1`
- * counts as IPv4, too.
+ * Whether a text is an IPv4 address. Addresses with leading zeros are accepted, as in all of
+ * Kubernetes before 1.36. `::ffff:10.0.0.1` counts as IPv4, too.
  */
 export const isIpv4 = (text: string): boolean =>
   text.includes(".") && parseIp(withoutZeros(text)) !== undefined;
@@ -21,15 +21,18 @@ const MAC =
   /^(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1)*[\da-f]{2}|[\da-f]{4}(?:\.[\da-f]{4})+|[\da-f]+)$/i;
 /** The digits of MAC-48, EUI-64 and InfiniBand addresses. */
 const MAC_DIGITS = [12, 16, 40];
-/** Digits can be written in pairs, in groups of four, or without separators. */
+/**
+ * Whether a text is a MAC address. Digits can be written in pairs, in groups of four, or without
+ * separators.
+ */
 export const isMac = (text: string): boolean =>
   MAC.test(text) && MAC_DIGITS.includes(text.replace(/[:.-]/g, "").length);
 
 const HOSTNAME = hostnamePattern("a-zA-Z0-9\\p{S}\\p{L}");
 
 /**
- * A single word may only have a dash as its second character. This is odd, but the same as in
- * Kubernetes.
+ * Returns the pattern for hostnames that consist of these characters. A single word may only have a
+ * dash as its second character. This is odd, but the same as in Kubernetes.
  */
 function hostnamePattern(char: string): RegExp {
   const word = `[${char}](?:-?[${char}]{0,62})?`;

@@ -37,7 +37,7 @@ function paramRef({ spec }: Binding): string {
   return ref?.selector ? selectorAsInGo(ref.selector) : UNSET;
 }
 
-/** In this column, upstream shows a selector as Go prints its structure. */
+/** Formats a selector as Go prints its struct, which is how upstream shows it in this column. */
 function selectorAsInGo({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.keys(matchLabels)
     .sort()

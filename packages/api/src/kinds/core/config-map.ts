@@ -47,8 +47,8 @@ export const decodedLength = (text: string): number =>
   (text.length * 3) / 4 - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
 
 /**
- * For ConfigMaps and Secrets: once `immutable` is true, neither the data nor `immutable` can
- * change.
+ * Validates an update of a ConfigMap or Secret. Once `immutable` is true, neither the data nor
+ * `immutable` can change.
  */
 export function validateImmutable<T extends { immutable?: boolean }>(
   obj: T,

@@ -29,7 +29,10 @@ function namesOnly(account: ServiceAccount): void {
   }
 }
 
-/** Only the client that adds the annotation is warned. */
+/**
+ * Warns about the deprecated annotation that enforces mountable Secrets. Only the client that adds
+ * the annotation is warned.
+ */
 function warnings(account: ServiceAccount, old?: ServiceAccount): string[] {
   const [has, previous] = [account, old].map(
     (one) => one?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined,

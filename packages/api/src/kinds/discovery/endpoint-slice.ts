@@ -87,7 +87,8 @@ const withoutTopology = ({ endpoints = [] }: EndpointSlice): Endpoint[] =>
   endpoints.map(({ deprecatedTopology: _, ...rest }) => rest);
 
 /**
- * Slices managed by the built-in controllers are skipped, because they write IPs in canonical form.
+ * Returns warnings about the IP addresses. Slices managed by the built-in controllers are skipped,
+ * because they write IPs in canonical form.
  */
 function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): string[] {
   if (CONTROLLERS.has(metadata.labels?.["endpointslice.kubernetes.io/managed-by"])) return [];
@@ -120,7 +121,7 @@ function validateEndpoints(
   });
 }
 
-/** The numbers aren't checked, because upstream doesn't either. */
+/** Validates the ports of an EndpointSlice. As in upstream, the port numbers aren't checked. */
 function validatePorts(ports: NonNullable<EndpointSlice["ports"]>, errors: FieldErrors): void {
   const names = new Set<string>();
   ports.forEach(({ name = "", protocol, appProtocol }, index) => {

@@ -1,7 +1,7 @@
 import type { FieldErrors } from "../../field-error.ts";
 import { repeatedIndexes } from "../../validation/repeats.ts";
 
-/** Each condition must have a type, and no type may occur twice. */
+/** Checks that each condition has a type, and that no type occurs twice. */
 export function validateConditions(
   conditions: readonly { type?: string }[],
   errors: FieldErrors,

@@ -52,7 +52,10 @@ export function validateRules(
   });
 }
 
-/** An aggregated ClusterRole needs at least one selector for the roles that it combines. */
+/**
+ * Validates an aggregation rule. An aggregated ClusterRole needs at least one selector for the
+ * roles that it combines.
+ */
 export function validateAggregation(
   rule: ClusterRole["aggregationRule"],
   errors: FieldErrors,

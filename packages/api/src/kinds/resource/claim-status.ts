@@ -202,7 +202,10 @@ const UUID = /^(urn:uuid:|.)?[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}.?$|^[0-9a
 const NORMALIZED =
   "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
 
-/** Other forms of a UUID are well-formed, too, but only one of them is accepted. */
+/**
+ * Checks that a share ID is a UUID in lower case with dashes. Other forms of a UUID are
+ * well-formed, too, but aren't accepted.
+ */
 function validateShareId(id: string, field: string, errors: FieldErrors): void {
   if (!UUID_LENGTHS.includes(id.length)) {
     errors.invalid(field, id, `error validating uid: invalid UUID length: ${id.length}`);

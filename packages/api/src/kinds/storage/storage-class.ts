@@ -66,8 +66,8 @@ function validate(storageClass: StorageClass, errors: FieldErrors): void {
 type Topology = NonNullable<StorageClass["allowedTopologies"]>[number];
 
 /**
- * A label may occur only once in a term, and no two terms may allow the same values, in whatever
- * order.
+ * Validates the allowed topologies. A label may occur only once in a term, and no two terms may
+ * allow the same values, in whatever order.
  */
 function validateTopologies(terms: readonly Topology[], errors: FieldErrors): void {
   const seen = new Set<string>();

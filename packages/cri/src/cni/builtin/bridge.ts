@@ -147,8 +147,8 @@ async function connect(
 }
 
 /**
- * IPv4 addresses need a broadcast address. For IPv6, duplicate address detection would delay use by
- * a second.
+ * Returns the options with which `ip` adds an address. IPv4 addresses need a broadcast address. For
+ * IPv6, duplicate address detection would delay use by a second.
  */
 const getAddressOptions = (address: string): string =>
   getIpFamily(address) === "IPv6" ? "nodad" : "broadcast +";

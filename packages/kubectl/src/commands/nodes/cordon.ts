@@ -14,7 +14,7 @@ export const NODE_FLAGS = {
 
 type NodeCall = Call<typeof NODE_FLAGS>;
 
-/** Results for nodes and pods are always printed in the default format. */
+/** Returns the printer for the results of nodes and pods, which always uses the default format. */
 export const createReporter = (call: NodeCall) => {
   const flags = {
     output: "",

@@ -56,7 +56,10 @@ export const history = command({
   },
 });
 
-/** Upstream doesn't align this description, so its cells are separated by tabs. */
+/**
+ * Describes the pod template of a revision. Upstream doesn't align this description, so its cells
+ * are separated by tabs.
+ */
 function templateText({ template }: Revision, nowMs: number): string {
   const out = new Description(nowMs);
   describePodTemplate(out, template);

@@ -10,8 +10,8 @@ interface Use {
 }
 
 /**
- * With an annotation, a service account limits its pods to the Secrets that it lists. Returns why
- * the pod may not use this account, or undefined if it may.
+ * Returns why the pod may not use this service account, or undefined if it may. With an annotation,
+ * a service account limits its pods to the Secrets that it lists.
  * @param ephemeral whether only the ephemeral containers are checked. The rest was checked when the
  *   pod was created.
  */

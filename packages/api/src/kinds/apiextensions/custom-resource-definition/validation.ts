@@ -141,8 +141,8 @@ function validateGroup(group: string, errors: FieldErrors): void {
 }
 
 /**
- * Groups under k8s.io and kubernetes.io need an approval annotation: a URL, or a string that starts
- * with "unapproved" (KEP-1111).
+ * Validates the approval annotation. Groups under k8s.io and kubernetes.io need an approval
+ * annotation: a URL, or a string that starts with "unapproved" (KEP-1111).
  */
 function validateApproval(value: string | undefined, errors: FieldErrors): void {
   const field = `metadata.annotations[${APPROVAL_ANNOTATION}]`;

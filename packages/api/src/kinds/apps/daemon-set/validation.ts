@@ -32,7 +32,10 @@ export function validateDaemonSet(set: DaemonSet, errors: FieldErrors): void {
   nonNegative("spec.revisionHistoryLimit", spec.revisionHistoryLimit, errors);
 }
 
-/** Exactly one of maxSurge and maxUnavailable must be zero (KEP-1591). */
+/**
+ * Validates a DaemonSet's update strategy. Exactly one of maxSurge and maxUnavailable must be zero
+ * (KEP-1591).
+ */
 function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors): void {
   const at = "spec.updateStrategy.rollingUpdate";
   if (strategy?.type === "OnDelete") return;

@@ -293,7 +293,10 @@ function metricToV2(metric: Json): Json {
   });
 }
 
-/** Version v1 always has a target value. If averageValue is set, a value of zero means unset. */
+/**
+ * Converts the target of an object metric from version v1. Version v1 always has a target value. If
+ * averageValue is set, a value of zero means unset.
+ */
 function objectTarget({ targetValue: value = "0", averageValue }: Json): Json {
   if (averageValue === undefined) return { type: "Value", value };
   return {

@@ -23,8 +23,8 @@ const SPEC_ANNOTATIONS = [ANNOTATIONS.metrics, ANNOTATIONS.behavior];
 const STATUS_ANNOTATIONS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
 
 /**
- * Some annotations are parts of the spec or of the status. A request that can't change such a part
- * keeps them as they are in `old`.
+ * Resets the annotations with these keys to their values in `old`. They hold parts of the spec or
+ * of the status, which the request may not be allowed to change.
  */
 function keepAnnotations(
   keys: readonly string[],

@@ -101,8 +101,8 @@ const versionProblem = (version: string): string | undefined =>
   version.split("/").length > 2 ? `unexpected GroupVersion string: ${version}` : undefined;
 
 /**
- * The target's API group must be named, since only ReplicationControllers can be scaled in the core
- * group.
+ * Validates the apiVersion of the scale target. The target's API group must be named, since only
+ * ReplicationControllers can be scaled in the core group.
  */
 function validateTargetVersion(
   reference: Spec["scaleTargetRef"] | undefined,

@@ -66,8 +66,9 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
 }
 
 /**
- * A time zone inside the schedule is forbidden in new objects. Older ones that have one may keep
- * it, with a warning.
+ * Removes the error about a time zone inside the schedule, if the old CronJob already had one and
+ * `timeZone` is unset. Such a time zone is forbidden in new objects, but older ones may keep it,
+ * with a warning.
  */
 export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldErrors): void {
   if (!old.spec?.schedule?.includes("TZ") || job.spec?.timeZone !== undefined) return;

@@ -58,8 +58,8 @@ export const jobs = defineResource(Jobs, {
 });
 
 /**
- * Without manualSelector a Job selects its pods by its own UID, so that it never adopts another
- * Job's pods.
+ * Generates a Job's selector and labels, unless manualSelector is set. The Job then selects its
+ * pods by its own UID, so that it never adopts another Job's pods.
  */
 function generateSelector(job: Job): void {
   const { spec, metadata } = job;
@@ -79,8 +79,9 @@ function generateSelector(job: Job): void {
 }
 
 /**
- * By default, a job has the labels of its template. If that had none, its generated labels come too
- * late for a new job.
+ * Whether a Job and its template have the same labels, and all of them are generated. By default, a
+ * job has the labels of its template. If that had none, its generated labels come too late for a
+ * new job.
  */
 function hasOnlyGeneratedLabels({ metadata, spec }: Job): boolean {
   const labels = spec?.template?.metadata?.labels ?? {};

@@ -146,7 +146,10 @@ function validateCompletion({ status, now, changed }: Transition, errors: FieldE
   }
 }
 
-/** A finished job has no pods left that run or that must still be counted. */
+/**
+ * Validates the status of a finished Job. It must have no pods left that run or that must still be
+ * counted.
+ */
 function validatePods({ spec, status, now, changed }: Transition, errors: FieldErrors): void {
   if (!now.finished) return;
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = status;
@@ -234,7 +237,10 @@ function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
   }
 }
 
-/** The succeeded and failed counters never decrease, and a Job's timestamps are set only once. */
+/**
+ * Checks that the succeeded and failed counters don't decrease, and that a Job's timestamps are set
+ * only once.
+ */
 function validateProgress({ spec, status }: Transition, before: Status, errors: FieldErrors): void {
   const { failed = 0, succeeded = 0, startTime, completionTime } = status;
   if (failed < (before.failed ?? 0)) {

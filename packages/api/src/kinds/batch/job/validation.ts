@@ -68,8 +68,8 @@ export function validateJob(job: Job, errors: FieldErrors): void {
 }
 
 /**
- * An Indexed Job's pod hostname is the Job's name plus the index, so the last index gives the
- * longest one.
+ * Checks that the pods of an Indexed Job get valid hostnames. A hostname is the Job's name plus the
+ * index, so the last index gives the longest one.
  */
 function validateHostNames({ metadata: { name = "" }, spec }: Job, errors: FieldErrors): void {
   const { completionMode, completions = 0 } = spec ?? {};
@@ -242,8 +242,8 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
 }
 
 /**
- * Completions are immutable, except in an indexed job whose parallelism changes to the same number
- * (KEP-3715).
+ * Validates a change of `completions`. Completions are immutable, except in an indexed job whose
+ * parallelism changes to the same number (KEP-3715).
  */
 function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: FieldErrors): void {
   if (jsonEqual(spec.completions, before.completions)) return;

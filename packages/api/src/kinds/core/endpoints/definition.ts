@@ -23,8 +23,8 @@ export const endpoints = defineResource(EndpointsResource, {
 });
 
 /**
- * Endpoints managed by the endpoints controller are skipped, because it writes IPs in canonical
- * form.
+ * Returns warnings about the IP addresses. Endpoints managed by the endpoints controller are
+ * skipped, because it writes IPs in canonical form.
  */
 function warnings({ metadata, subsets = [] }: Endpoints): string[] {
   if (metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller") return [];

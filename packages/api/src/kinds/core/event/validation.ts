@@ -96,7 +96,7 @@ const IMMUTABLE_FIELDS = {
   related: { type: "core/v1.ObjectReference" },
 } as const;
 
-/** An update through events.k8s.io can only change the series of an event. */
+/** Validates an update through events.k8s.io, which can only change the series of an event. */
 export function validateNewEventUpdate(event: Event, old: Event, errors: FieldErrors): void {
   if (!jsonEqual(event.series, old.series)) validateSeries(event, errors);
   for (const [name, shown] of Object.entries(IMMUTABLE_FIELDS)) {

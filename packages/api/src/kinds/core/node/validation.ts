@@ -56,7 +56,10 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   }
 }
 
-/** These annotations no longer have any effect, but upstream still validates them. */
+/**
+ * Validates a node's annotations for taints and for pods to avoid. They no longer have any effect,
+ * but upstream still validates them.
+ */
 function validateOldAnnotations(
   { [TAINTS]: taints, [AVOID_PODS]: avoided }: Record<string, string>,
   field: string,
@@ -165,8 +168,8 @@ function validateResources(
 }
 
 /**
- * podCIDR is the first of podCIDRs. Clients that only know podCIDR don't keep the list up to date,
- * so if they differ, only podCIDR counts.
+ * Makes podCIDR the first of podCIDRs. Clients that only know podCIDR don't keep the list up to
+ * date, so if they differ, only podCIDR counts.
  */
 export function syncPodCidrs({ spec }: Node): void {
   if (spec?.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) {

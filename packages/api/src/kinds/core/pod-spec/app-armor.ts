@@ -95,7 +95,10 @@ export function validateAppArmorAnnotations(
   }
 }
 
-/** The annotations of a pod can't change, like the fields. */
+/**
+ * Checks that an update doesn't change a pod's AppArmor annotations. They are immutable, like the
+ * corresponding fields.
+ */
 export function validateAppArmorUpdate(
   annotations: Annotations,
   before: Annotations,

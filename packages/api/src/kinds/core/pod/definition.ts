@@ -180,7 +180,8 @@ export const pods = defineResource(Pods, {
 });
 
 /**
- * podIP is the first of podIPs. If they differ, podIP wins, since old kubelets only know that one.
+ * Makes podIP the first of podIPs. If they differ, podIP wins, since old kubelets only know that
+ * one.
  */
 function syncAddresses({ status }: Pod): void {
   if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) {

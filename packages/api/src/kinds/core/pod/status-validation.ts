@@ -137,7 +137,7 @@ function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void
   }
 }
 
-/** A pod has at most one address of each family. */
+/** Validates podIPs or hostIPs. A pod has at most one address of each family. */
 function validateAddresses(
   name: "podIPs" | "hostIPs",
   list: readonly { ip?: string }[],

@@ -34,7 +34,10 @@ export function validatePod(pod: Pod, errors: FieldErrors): void {
   if (!spec.serviceAccountName) forbidAccountTokens(spec, errors);
 }
 
-/** Templates may have such volumes, because admission sets each pod's service account later. */
+/**
+ * Rejects projected service account tokens, for a pod without a service account. Templates may have
+ * such volumes, because admission sets each pod's service account later.
+ */
 function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): void {
   volumes.forEach(({ projected }, index) => {
     (projected?.sources ?? []).forEach(({ serviceAccountToken }, at) => {
@@ -97,7 +100,10 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
   }
 }
 
-/** Clients may send empty lists, which upstream's comparison treats as equal to missing ones. */
+/**
+ * Returns a copy of a spec without its empty fields. Clients may send empty lists, which upstream's
+ * comparison treats as equal to missing ones.
+ */
 function withoutEmpties(spec: PodSpec): PodSpec {
   const copy = cloneJson(spec);
   dropUnset(getStruct("core/v1.PodSpec"), copy as Record<string, unknown>);
@@ -116,7 +122,10 @@ function validateFixedAnnotations(pod: Pod, old: Pod, errors: FieldErrors): void
   );
 }
 
-/** An update of the status may change annotations, too, so it must follow their rules. */
+/**
+ * Validates a pod's annotations if they have changed. An update of the status may change
+ * annotations, too, so it must follow their rules.
+ */
 export function validateAnnotationsUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
   if (jsonEqual(pod.metadata.annotations, old.metadata.annotations)) return;
   validateFixedAnnotations(pod, old, errors);

@@ -100,8 +100,8 @@ function validatePair(
 }
 
 /**
- * The second address may be added or removed. The first is immutable, unless the type changes from
- * or to ExternalName.
+ * Validates an update of a Service's cluster IPs and IP families. The second address may be added
+ * or removed. The first is immutable, unless the type changes from or to ExternalName.
  */
 export function validateAddressesUpdate(
   spec: ServiceSpec,

@@ -6,7 +6,7 @@ import type { Service } from "../types.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
-/** A headless service has endpoints but no cluster IP. */
+/** Whether a Service is headless, which means that it has endpoints but no cluster IP. */
 export const isHeadless = ({ clusterIP, clusterIPs }: Spec): boolean =>
   clusterIPs === undefined
     ? clusterIP === "None"

@@ -50,8 +50,8 @@ export function keepAllocated(spec: Spec, before: Spec): void {
 }
 
 /**
- * A headless Service without a selector has both families in any cluster. With its first selector,
- * it gets those of the cluster.
+ * Whether an update may remove one of a Service's IP families. A headless Service without a
+ * selector has both families in any cluster. With its first selector, it gets those of the cluster.
  */
 const mayLoseFamily = (spec: Spec, before: Spec): boolean =>
   isHeadless(before) &&

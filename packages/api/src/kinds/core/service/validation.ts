@@ -161,7 +161,7 @@ function validateAffinity(
   );
 }
 
-/** A port number and a node port may each occur only once per protocol. */
+/** Checks that each port number and each node port occurs only once per protocol. */
 function validateUnique(ports: readonly ServicePort[], errors: FieldErrors): void {
   const nodePorts = new Set<string>();
   ports.forEach(({ protocol, nodePort }, index) => {

@@ -52,7 +52,7 @@ export function validateSelectorAndTemplate(
   validateWorkloadTemplate(owner, spec, errors);
 }
 
-/** The selector must match the template's labels. A missing selector matches nothing. */
+/** Checks that the selector matches the template's labels. A missing selector matches nothing. */
 export function requireMatch(
   selector: LabelSelector | undefined,
   template: PodTemplateSpec | undefined,
@@ -97,7 +97,7 @@ type Counts = { readonly [name: string]: unknown } | undefined;
 const numberIn = (status: Counts, name: string): number =>
   (status?.[name] as number | undefined) ?? 0;
 
-/** None of these counts may be negative. Errors come in the order of `names`. */
+/** Checks that none of these counts is negative. Errors come in the order of `names`. */
 export function nonNegativeCounts(
   status: Counts,
   names: readonly string[],
@@ -117,7 +117,7 @@ export function withCounts<S extends object>(status: S | undefined, names: reado
   return counts as S;
 }
 
-/** None of these counts may exceed status.replicas. */
+/** Checks that none of these counts exceeds status.replicas. */
 export function atMostReplicas(
   status: Counts,
   names: readonly string[],
@@ -138,7 +138,7 @@ export function availableAtMostReady(status: Counts, text: string, errors: Field
   }
 }
 
-/** status.collisionCount must never decrease. */
+/** Checks that status.collisionCount hasn't decreased. */
 export function notDecremented(status: Counts, before: Counts, errors: FieldErrors): void {
   if (before?.["collisionCount"] === undefined) return;
   const count = numberIn(status, "collisionCount");

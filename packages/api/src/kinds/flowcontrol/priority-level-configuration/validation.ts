@@ -47,8 +47,8 @@ export function validatePriorityLevel(
 }
 
 /**
- * The mandatory levels can't be changed, except for the field `exempt` of the level "exempt", which
- * says how much it lends.
+ * Checks that a mandatory priority level has its fixed spec. Only the field `exempt` of the level
+ * "exempt", which says how much it lends, may differ.
  */
 function validateMandatory(
   name: string | undefined,

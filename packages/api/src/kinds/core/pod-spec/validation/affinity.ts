@@ -131,7 +131,10 @@ function validateExpression(
   errors.invalidEach(`${field}.key`, key, qualifiedNameErrors(key));
 }
 
-/** matchFields can only select by metadata.name, and by one name at a time. */
+/**
+ * Validates a requirement in matchFields, which can only select by metadata.name, and by one name
+ * at a time.
+ */
 function validateFieldRequirement(
   { key = "", operator = "", values = [] }: Partial<Requirement>,
   field: string,

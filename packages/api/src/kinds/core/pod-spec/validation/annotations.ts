@@ -68,7 +68,10 @@ export function validatePodAnnotations(
   validateAppArmorAnnotations(annotations, fieldPath, spec, errors);
 }
 
-/** A cost must not have a plus sign or leading zeros. */
+/**
+ * Whether a text is a valid pod deletion cost: a 32-bit integer that doesn't begin with a plus sign
+ * or a leading zero.
+ */
 const isDeletionCost = (text: string): boolean =>
   /^(0|-\d+|[1-9]\d*)$/.test(text) && Number(text) >= -(2 ** 31) && Number(text) < 2 ** 31;
 

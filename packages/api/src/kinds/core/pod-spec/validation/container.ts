@@ -172,8 +172,8 @@ export function uniqueHostPorts(
 }
 
 /**
- * Templates may have such images, since some tools use whitespace as a placeholder for an image
- * that they inject later.
+ * Rejects an image with leading or trailing whitespace. Templates may have such images, since some
+ * tools use whitespace as a placeholder for an image that they inject later.
  */
 export function validateImage({ image = "" }: Container, field: string, errors: FieldErrors): void {
   if (image !== image.trim()) {

@@ -89,8 +89,8 @@ function validatePropagation(
 }
 
 /**
- * Only a read-only mount can also make the file systems below it read-only, and only if none are
- * mounted there later.
+ * Validates `recursiveReadOnly`. Only a read-only mount can also make the file systems below it
+ * read-only, and only if none are mounted there later.
  */
 function validateRecursion(
   { recursiveReadOnly: mode, readOnly, mountPropagation = "None" }: Mount,

@@ -8,15 +8,15 @@ export function noBacksteps(path: string, field: string, errors: FieldErrors): v
   if (path.split("/").includes("..")) errors.invalid(field, path, "must not contain '..'");
 }
 
-/** The path must be relative and must not escape its directory with "..". */
+/** Checks that a path is relative and doesn't escape its directory with "..". */
 export function descendingPath(path: string, field: string, errors: FieldErrors): void {
   if (path.startsWith("/")) errors.invalid(field, path, "must be a relative path");
   noBacksteps(path, field, errors);
 }
 
 /**
- * The name of a file must not begin with "..", because the kubelet writes files of its own with
- * such names into the volume.
+ * Checks a path like `descendingPath`. In addition, it must not begin with "..", because the
+ * kubelet writes files of its own with such names into the volume.
  */
 export function nonReservedPath(path: string, field: string, errors: FieldErrors): void {
   descendingPath(path, field, errors);

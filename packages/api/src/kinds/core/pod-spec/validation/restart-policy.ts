@@ -38,7 +38,10 @@ export function validateRestartPolicy(
   });
 }
 
-/** The rules of an init container are only checked if it has a restart policy. */
+/**
+ * Validates the restart policy of an init container. Its rules are only checked if it has a restart
+ * policy.
+ */
 export function validateInitRestartPolicy(
   container: Container,
   field: string,

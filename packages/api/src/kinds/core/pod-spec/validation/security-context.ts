@@ -91,8 +91,8 @@ export function validateHostNetwork(
 }
 
 /**
- * A pod in its own user namespace can't use host namespaces or volume devices. The field names are
- * upstream's.
+ * Checks that a pod in its own user namespace uses no host namespaces or volume devices. The field
+ * names in the errors are upstream's.
  */
 export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErrors): void {
   const why = "when `hostUsers` is false";

@@ -231,7 +231,10 @@ function storageos(source: Source, field: string, errors: FieldErrors): void {
   if (source.secretRef && !source.secretRef.name) errors.required(`${field}.secretRef.name`);
 }
 
-/** Options of a driver must not use the domains kubernetes.io and k8s.io. */
+/**
+ * Validates a FlexVolume source. Options of a driver must not use the domains kubernetes.io and
+ * k8s.io.
+ */
 function flexVolume(source: Source, field: string, errors: FieldErrors): void {
   require(source, ["driver"], field, errors);
   for (const key of Object.keys(source.options ?? {})) {

@@ -46,7 +46,8 @@ export function validateWindowsOptions(
 }
 
 /**
- * HostProcess containers can't share a pod with other containers, and must use the host network.
+ * Validates the HostProcess settings of a pod. HostProcess containers can't share a pod with other
+ * containers, and must use the host network.
  */
 export function validateHostProcesses(spec: PodSpec, field: string, errors: FieldErrors): void {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;

@@ -105,7 +105,10 @@ export function seccompWarnings(
     : [`${root}metadata.annotations[${key}]: ${SECCOMP}`];
 }
 
-/** Preferences may have invalid values, which match no node. */
+/**
+ * Returns warnings about the deprecated labels and invalid values in a node selector term.
+ * Preferences may have invalid values, which match no node.
+ */
 const termWarnings = (term: NodeSelectorTerm, field: string): string[] =>
   (term.matchExpressions ?? []).flatMap((expression, i) => [
     ...namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, expression.key),
