@@ -31,7 +31,7 @@ import { toText } from "./report/text.ts";
 
 /** Helm's limit for the name of a release. */
 const MAX_NAME_LENGTH = 53;
-/** A check of manifests doesn't wait longer than this for the user's cluster. */
+/** How long a check of manifests waits for the user's cluster before it runs without it. */
 const SOURCE_TIMEOUT_MS = 5000;
 /** How long to wait for a CustomResourceDefinition to be served. */
 const DISCOVERY_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
@@ -44,7 +44,7 @@ interface CheckCluster extends ClusterAccess {
 
 /** The options of a check, with their defaults and with the paths of the user's cluster. */
 export interface CheckRequest {
-  /** The manifests. Without them, `namespace` is read from `source`. */
+  /** The path of the manifests. If it is undefined, `namespace` is read from `source`. */
   path: string | undefined;
   namespace: string | undefined;
   /** The user's cluster, if there is one. It is only read. */
@@ -56,7 +56,7 @@ export interface CheckRequest {
   maxLanes: number;
   provesFixes: boolean;
   timeoutMs: number;
-  /** The directory in which that of the report is created. */
+  /** The parent directory of the new report's directory. */
   reports: string;
   isJson: boolean;
 }
@@ -84,7 +84,10 @@ function chooseName({ path, namespace = "" }: CheckRequest): string {
   return label.replace(/^[-0-9]+|-+$/g, "") || "app";
 }
 
-/** Reads the files, and what the check needs of the user's cluster. */
+/**
+ * Reads the check's configuration and the application's objects. If the user has a cluster, it also
+ * reads the prerequisites of these objects from there, such as classes and CRDs.
+ */
 export async function readInput(options: CheckRequest, deps: AppDeps) {
   const { path, namespace = "default", configFile, helmArgs, source } = options;
   const name = chooseName(options);

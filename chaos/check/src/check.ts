@@ -62,8 +62,8 @@ export interface CheckDeps extends BaseDeps, ClusterConnection {
 }
 
 /**
- * Deploys an application in a temporary cluster, runs its scenarios, and proves the fixes. An
- * interruption after the plan yields a report of what was done.
+ * Deploys an application in a temporary cluster, runs its scenarios, and proves the fixes. If the
+ * check is interrupted after the scenarios were chosen, it returns a report of the results so far.
  * @throws Error if the application doesn't start or respond
  */
 export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Report> {
@@ -101,7 +101,7 @@ class Check {
   private readonly announced = new Set<string>();
   private facts: Fact[] = [];
   private maxLanes = 1;
-  /** The lanes whose main copy exists. */
+  /** The most recent `Lanes`. Their main copy must be removed before the next ones start. */
   private lanes: Lanes | undefined;
   private results: ScenarioResult[] = [];
   private findings: Finding[] = [];

@@ -65,7 +65,7 @@ export async function check(context: Context, options: CheckOptions): Promise<nu
     const source = await raceAbort(signal, findSource(context, options, settings));
     const request = buildRequest(options, settings, source);
 
-    // The input is read first, because a mistake there shouldn't cost a cluster.
+    // The input is read first, so that no cluster is created if the input is invalid.
     const input = await raceAbort(signal, readInput(request, deps));
     await using cluster = await createCluster(
       context,
@@ -121,7 +121,8 @@ function validateOptions({
 }
 
 /**
- * Returns the files with which to read the user's cluster, or undefined if there is none.
+ * Returns the control socket and the kubeconfig of the user's cluster. For a check of manifests, it
+ * returns undefined if there is no such cluster, or if a drill has locked it.
  * @throws NoClusterError or DrillLockedError if the command needs that cluster
  */
 async function findSource(

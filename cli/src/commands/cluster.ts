@@ -76,7 +76,7 @@ export async function down(context: Context, options: CommonOptions): Promise<vo
   const settings = readSettings(options, context.hostEnv);
   const clusters = clustersIn(dirname(settings.stateDir));
 
-  // Otherwise the container would keep running without a cluster.
+  // Refuse to delete the cluster from inside its container, which would keep running without it.
   if (!options.name && context.hostEnv.removal) {
     throw new UsageError(
       `this cluster is in a container. Remove both, outside of it, with: ${context.hostEnv.removal}`,

@@ -94,7 +94,8 @@ async function upWithConsent(
 
     const question = options.from ? "Allow this, and privileged pods?" : "Allow this?";
     if (!(await context.hostEnv.confirm?.(question))) throw error;
-    // A flotillad without a cluster exits.
+    // flotillad exits if it couldn't create its cluster. Wait for that, so that the retry starts a
+    // new one.
     if (isNew) await waitForDaemonExit(settings, context.clock);
     await upWithConsent(context, { ...options, allowHostAccess: true }, clusterFile);
   }
@@ -209,7 +210,10 @@ async function createOrUpdate(
   );
 }
 
-/** Reports nodes that have no cluster, and so no kubeconfig. */
+/**
+ * Prints the result of `up` for blank nodes, which have no cluster and no kubeconfig until the user
+ * runs kubeadm on them.
+ */
 async function printBlankNodes(
   context: Context,
   control: Control,

@@ -109,8 +109,8 @@ export async function runDoctor(
 
 /**
  * Deletes the cluster with a dedicated flotillad process, because the running one may be busy, hung
- * or unable to start. The cluster's own build knows best what it has created. If that fails, or is
- * damaged, this command's build tries.
+ * or unable to start. It uses the build of Flotilla that created the cluster's resources. If that
+ * build fails or is damaged, it falls back to this command's build.
  * @returns warnings about what remains
  */
 export async function runRemoval(settings: Settings, hostEnv: HostEnvironment): Promise<string[]> {
@@ -145,7 +145,7 @@ async function removeWith(
 
 /**
  * Starts a process that deletes the cluster as soon as this process has exited, even by SIGKILL.
- * It waits for the end of a pipe, which the kernel closes.
+ * The new process waits for EOF on a pipe, which the kernel closes when this process exits.
  * @returns a function that cancels it
  */
 export function removeAfterExit(settings: Settings, hostEnv: HostEnvironment): () => void {
@@ -191,7 +191,7 @@ async function startDaemon(
   });
   closeSync(log);
   child.unref();
-  // It fails, for example, on a file system that is mounted with noexec.
+  // Spawning fails, for example, on a file system that is mounted with noexec.
   await once(child, "spawn");
 
   const state = await waitFor(clock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 20 }, async () => {

@@ -25,7 +25,8 @@ export function clustersIn(dir: string): string[] {
 }
 
 /**
- * Returns the cluster to use without --name: that of the current kubectl context, or the only one.
+ * Returns the cluster to use without --name: the cluster of the current kubectl context, or the
+ * only cluster.
  * @param kubeconfigs the user's kubeconfig files, in kubectl's order
  */
 export function defaultCluster(dir: string, kubeconfigs: readonly string[]): string {

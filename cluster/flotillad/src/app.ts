@@ -163,9 +163,9 @@ export async function createFlotillad(
 const isInContainer = ({ bindAddress }: FlotilladConfig): boolean => bindAddress === "0.0.0.0";
 
 /**
- * Adapts the configuration to a temporary cluster. In a container, the environment has the
- * addresses of the user's cluster. A temporary cluster takes none of them. Its dashboard has no
- * published port, so the user's dashboard forwards to it.
+ * Adapts the configuration to a temporary cluster. In a container, the environment variables hold
+ * the address, port and token of the user's cluster, which a temporary cluster must not use. Its
+ * dashboard has no published port, so the user's dashboard forwards to it.
  */
 function forTemporaryCluster(config: FlotilladConfig): FlotilladConfig {
   const forwardedUrl = `http://${basename(config.stateDir)}.localhost:${config.dashboardPort}`;

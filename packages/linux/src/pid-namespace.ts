@@ -9,7 +9,7 @@ const NO_NAMESPACE = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 
 /**
  * Whether a process is in a PID namespace, or in one that is nested in it.
- * @param inode that of the namespace's file, such as /proc/PID/ns/pid
+ * @param inode the inode number of the namespace's file, such as /proc/PID/ns/pid
  */
 export function isInPidNamespace(pid: number, inode: number): boolean {
   let fd = unlessErrorCode(NO_NAMESPACE, () => openSync(`/proc/${pid}/ns/pid`, "r"));

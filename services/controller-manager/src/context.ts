@@ -49,19 +49,23 @@ export interface ControllerDefinition {
   /** Upstream's name before version 1.28, which `--controllers` also accepts. */
   alias: string;
   /**
-   * Upstream's name for the service account in kube-system as which the controller acts with
-   * `--use-service-account-credentials`. Without one, it acts as the controller manager itself.
+   * The service account in kube-system that the controller uses with
+   * `--use-service-account-credentials`. It has the same name as in upstream. If it is unset, the
+   * controller uses the controller manager's own credentials.
    */
   account?: string;
-  /** Upstream multiplies --kube-api-qps and --kube-api-burst by these for some controllers. */
+  /**
+   * The factors by which --kube-api-qps and --kube-api-burst are multiplied for this controller, as
+   * in upstream.
+   */
   rateFactors?: RateLimit;
   start(context: ControllerContext): void;
 }
 
 export interface LoopOptions extends ReconcilerOptions {
   /**
-   * The objects that the keys name. Their reconciliations get spans, which continue the trace of
-   * the object's last change.
+   * The kind and the lister of the objects that the work queue's keys refer to. Their
+   * reconciliations get spans, which continue the trace of the object's last change.
    */
   traces?: {
     kind: string;

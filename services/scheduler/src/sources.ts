@@ -72,8 +72,8 @@ export function createSources(deps: Deps) {
     devices: devices.informers,
     deviceClasses: devices.classes,
     /**
-     * The informers that must sync first. Those for devices aren't among them, because API servers
-     * before 1.34 don't have these kinds.
+     * The informers that must sync before scheduling starts. The informers for devices aren't
+     * required, because API servers before 1.34 don't have these kinds.
      */
     required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers],
   };

@@ -112,7 +112,7 @@ const isInstalled = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.["helm.sh/hook"]?.includes("install") ?? true;
 
 /**
- * Gives each namespaced object a namespace, and removes that of the others.
+ * Gives each namespaced object a namespace, and removes the namespace from cluster-scoped objects.
  * @throws Error if neither the cluster nor the manifests define an object's kind
  */
 export function assignNamespaces(

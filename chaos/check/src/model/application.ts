@@ -77,7 +77,7 @@ export const AS_WRITTEN: Placement = { namespaces: new Map() };
 export const placeNamespace = ({ namespaces }: Placement, namespace: string): string =>
   namespaces.get(namespace) ?? namespace;
 
-/** Returns a copy's host for that of an Ingress rule. An undefined host matches all hosts. */
+/** Returns the host that an Ingress rule has in a copy. An undefined host matches all hosts. */
 export function placeHost({ hostPrefix }: Placement, host: string | undefined): string | undefined {
   return hostPrefix ? `${hostPrefix}.${host?.replace(/^\*\./, "") ?? "localhost"}` : host;
 }

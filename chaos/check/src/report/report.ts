@@ -15,9 +15,9 @@ export interface Report {
   verdict: Verdict;
   /** The workloads, requests and calls. */
   plan: Fact[];
-  /** The components, and their timing. */
+  /** The conditions under which the check ran: the cluster's components and their timing. */
   conditions: Fact[];
-  /** What the check doesn't show. */
+  /** Notes about the limits of the check, such as what it has skipped. */
   notes: string[];
   /** What the application has tried to reach outside its cluster. A note lists them too. */
   blockedEgress: BlockedDestination[];
@@ -39,7 +39,10 @@ export function listPatchFiles({ id, cause, proof }: Finding): PatchFile[] {
   });
 }
 
-/** Leaves out the namespace `default`, which manifests usually don't name. */
+/**
+ * Formats a patch as YAML. It leaves out the namespace `default`, which manifests usually don't
+ * name.
+ */
 export function formatPatch({ object }: Patch): string {
   const { name, namespace } = object.metadata;
   const metadata = namespace === "default" ? { name } : { name, namespace };
@@ -80,7 +83,7 @@ export function formatFailures({ failedRequests, requests, causes }: ScenarioRes
   return `${failedRequests} of ${requests}${unavoidable > 0 ? ` (${share})` : ""}`;
 }
 
-/** The causes that are flaws, or why there is no verdict. */
+/** Summarizes a result in one line: the causes that are flaws, and the remark if it has one. */
 export const summarizeResult = (result: ScenarioResult): string =>
   [
     ...listFlaws(result).map(({ name, workload, accepted }) => {
@@ -93,7 +96,7 @@ export const summarizeResult = (result: ScenarioResult): string =>
 export const formatTitle = ({ cause: { name, workload } }: Finding): string =>
   workload ? `${name} (${workload})` : name;
 
-/** The sentences that follow a finding's cause. */
+/** Returns the details that a report shows below a finding's cause. */
 export function listDetails({ cause, proof, result, scenarios, wasHidden }: Finding): Fact[] {
   const others = scenarios.filter((name) => name !== result.scenario.name);
   const facts: Fact[] = [

@@ -16,7 +16,9 @@ export interface LanesDeps {
 }
 
 /**
- * Runs scenarios on copies of one version of the manifests.
+ * Runs scenarios on copies of one version of the manifests. A lane is a copy of the application
+ * that runs one scenario at a time. The first scenario runs alone, and then those that only affect
+ * pods run in parallel. Confirmations and the scenarios that affect nodes come last, one at a time:
  *
  *   main lane   | first | pods, in parallel | confirmations | nodes |
  *   extra lanes         | pods, in parallel |
@@ -35,13 +37,15 @@ export class Lanes {
   }
 
   /**
-   * Resolves to a result for each scenario, in the same order. The main lane's copy stays.
+   * Resolves to a result for each scenario, in the same order. The main lane's copy isn't removed
+   * until `close` is called.
    * @throws Error if interrupted
    */
   async runAll(scenarios: readonly Scenario[]): Promise<ScenarioResult[]> {
     const queue = scenarios.filter((scenario) => !touchesNodes(scenario));
 
-    // The most common flaws show in the first scenario, and then need no confirmation.
+    // The first scenario runs alone, so that the most common flaws, which it shows, need no
+    // confirmation.
     const first = queue.shift();
     if (first) await this.runOn(MAIN_LANE, first, { alone: true });
     await this.runInParallel(queue);

@@ -12,8 +12,8 @@ import {
 } from "./result.ts";
 
 /**
- * The maximum number of rounds of patches. A fix may reveal the next flaw: two replicas need a
- * budget, and then a preStop hook.
+ * The maximum number of rounds of patches. A fix may reveal the next flaw: once a workload has two
+ * replicas, it may need a PodDisruptionBudget, and then a preStop hook.
  */
 const MAX_ROUNDS = 3;
 
@@ -31,8 +31,8 @@ const isAffected = ({ scenarios, cause }: Finding, { name, type, target }: Scena
   scenarios.includes(name) || type === "drain" || (type === "rollout" && target === cause.workload);
 
 /**
- * Decides whether a patch is proved: its cause must be gone from all scenarios, and nothing
- * unexplained may be worse.
+ * Decides whether a patch is proved: its finding must be gone from all affected scenarios, and no
+ * unexplained failure or blocked operation may be new or worse.
  */
 function judge(
   finding: Finding,
@@ -96,7 +96,8 @@ export async function proveFixes(
     );
     for (const finding of pending) finding.proof = judge(finding, findings, results);
 
-    // With a patch that doesn't work, the application isn't one that the user will have.
+    // Stop if a patch doesn't work. The user won't apply it, so any further findings would be about
+    // manifests that the user will never run.
     if (pending.some(({ proof }) => !proof?.isProved)) return;
     const known = findings.map(({ id }) => id);
     const revealed = listFindings(results).filter(({ id }) => !known.includes(id));

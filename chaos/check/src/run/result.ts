@@ -1,4 +1,4 @@
-// What the scenarios have shown, and the verdict. Pure.
+// Pure functions that turn the results of scenarios into findings and a verdict.
 import type { Outcome, Verdict } from "@flotilla/chaos-runner";
 import type { Cause } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
@@ -12,7 +12,7 @@ export interface JudgedCause extends Cause {
 export interface ScenarioResult {
   scenario: Scenario;
   verdict: Exclude<Verdict, "aborted">;
-  /** Why the scenario is inconclusive, or what its pass doesn't show. */
+  /** Why the scenario is inconclusive, or a caveat if it has passed. */
   remark?: string | undefined;
   requests: number;
   failedRequests: number;
@@ -20,7 +20,10 @@ export interface ScenarioResult {
   /** Whether no other scenario ran at the same time. */
   wasAlone: boolean;
   durationMs: number;
-  /** The experiment's file, for the namespaces of the manifests. Undefined if it couldn't run. */
+  /**
+   * The text of the experiment's file, with the namespaces of the manifests rather than the copy's.
+   * Undefined if it couldn't run.
+   */
   experiment?: string;
   outcome?: Outcome;
 }

@@ -28,7 +28,7 @@ export interface ScenarioDeps {
   recorder: Recorder;
   /** The names of the running workers. */
   workers: readonly string[];
-  /** Performs the experiment's only run. `text` is for its report. */
+  /** Runs the experiment once. `text` is the experiment's file, as its report shows it. */
   runExperiment: (experiment: Experiment, text: string) => Promise<Outcome>;
 }
 
@@ -53,7 +53,8 @@ function chooseLostNode(
       return sum + (length >= workload.replicas ? 100 * length : length);
     }, 0);
 
-  // The cluster's Ingress proxy has one replica, which says nothing about the application.
+  // Avoid the node of the cluster's Ingress proxy. The proxy has one replica, so losing it would
+  // fail requests whatever the application does.
   const isProxied = requests.some(({ route }) => route.kind !== "Service");
   const hasProxy = (node: string) =>
     listOn(node).some(
@@ -100,7 +101,10 @@ function collectEvidence(
   };
 }
 
-/** Reports are often published, as with a pull request. */
+/**
+ * Redacts the request headers that may hold credentials, because reports are often published, for
+ * example in a pull request.
+ */
 function redact(behavior: Behavior): Behavior {
   const requests = behavior.requests.map((request) => {
     const headers = Object.entries(request.headers ?? {}).map(([name, value]) => [
@@ -112,7 +116,7 @@ function redact(behavior: Behavior): Behavior {
   return { ...behavior, requests };
 }
 
-/** Returns why a run without a finding is no pass. */
+/** Returns why a run without a finding is inconclusive, or undefined if it has passed. */
 export function findDoubt(
   { type }: Scenario,
   { problems, impacts, hasRecovered }: Pick<Run, "problems" | "impacts" | "hasRecovered">,
@@ -164,7 +168,8 @@ export async function runScenario(
   const causes = judgeCauses(diagnose(evidence, failures), config);
   const result = { ...nothing, ...ran, requests: samples.length, failedRequests: failures.length };
 
-  // CPU starvation causes timeouts and lost events, but none of the causes that have evidence.
+  // CPU starvation can cause timeouts and lost events. If the host was busy or events were lost,
+  // only the causes with specific evidence count.
   const excuse = run.load.isBusy
     ? `the host was busy: ${loadText(run.load)}`
     : recorder.hasOverflowed(evidence.startMs) && "a node has lost events of connections";

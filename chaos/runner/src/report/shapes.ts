@@ -1,5 +1,5 @@
-// The shapes of which the timeline is made. They are placed in percent, so that text keeps its size
-// at any width.
+// The SVG shapes that make up the timeline. Their positions are percentages, so that text keeps its
+// size at any width.
 import type { Period } from "@flotilla/checkers";
 import { escapeXml as e } from "./writers/escape.ts";
 
@@ -13,8 +13,8 @@ const LATENCY_HEIGHT = 42;
 export type Tone = "good" | "bad" | "doubt" | "unknown" | "a" | "b" | "soft" | "text";
 
 /**
- * Maps times, in milliseconds since the first fault, to positions. Times beyond its ends are at its
- * ends.
+ * Maps times, in milliseconds since the first fault, to positions. Times outside of the axis are
+ * clamped to its ends.
  */
 export class TimeAxis {
   readonly fromMs: number;
@@ -34,7 +34,10 @@ export class TimeAxis {
     return percent(this.fraction(atMs));
   }
 
-  /** The attributes `x` and `width`. Even an instant is visible. */
+  /**
+   * Returns the SVG attributes `x` and `width` for a period. The width has a minimum, so that even
+   * an instant is visible.
+   */
   extent({ fromMs, toMs }: Period): string {
     return `x="${this.x(fromMs)}" width="${percent(Math.max(1.5 / STEPS, this.fraction(toMs) - this.fraction(fromMs)))}"`;
   }
@@ -43,7 +46,7 @@ export class TimeAxis {
     return Math.min(STEPS - 1, Math.floor(this.fraction(atMs) * STEPS));
   }
 
-  /** Returns at most twelve round times, with their distance. */
+  /** Returns the times of at most twelve tick marks, and the interval between them. */
   ticks(): { atMs: number[]; intervalMs: number } {
     const spanMs = this.toMs - this.fromMs;
     const intervalsMs = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map(
@@ -102,8 +105,8 @@ export function strip(
 }
 
 /**
- * A bar for the slowest of the requests that ended in each step, on a logarithmic scale with a line
- * at the highest power of ten.
+ * Draws a bar for the slowest of the requests that ended in each step, on a logarithmic scale with
+ * a line at the highest power of ten.
  */
 export function latencyBars(
   axis: TimeAxis,
@@ -136,8 +139,8 @@ export function latencyBars(
 }
 
 /**
- * A bar with its text inside, cut off where the bar ends. If only a few letters would remain, it is
- * just a tooltip.
+ * Draws a bar with its text inside, cut off where the bar ends. If only a few letters would remain,
+ * the text is only shown as a tooltip.
  */
 export function labeledBar(axis: TimeAxis, period: Period, tone: Tone, text: string): string {
   const fits =

@@ -52,7 +52,10 @@ export class Replacements {
     for (const nodeName of nodes) this.nodes.delete(nodeName);
   }
 
-  /** Counts those of an injection's pods again that it has left running, as a blocked drain does. */
+  /**
+   * Stops treating pods as lost if an injection has hit them but left them running, as a blocked
+   * drain does.
+   */
   podsSpared(pods: readonly Pod[], hits: Hits): void {
     for (const {
       metadata: { uid = "", deletionTimestamp },

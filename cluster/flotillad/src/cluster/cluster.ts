@@ -113,8 +113,8 @@ export class Cluster {
   private readonly provisioner: NodeProvisioner;
   private readonly nodes = new Map<string, NodeHandle>();
   /**
-   * The nodes whose files this flotillad has written, and those that are being handed to a new
-   * agent.
+   * `prepared` has the nodes whose files this flotillad has written. `adopting` has the nodes that
+   * are being handed to a new agent.
    */
   private readonly prepared = new Set<string>();
   private readonly adopting = new Set<string>();
@@ -138,8 +138,8 @@ export class Cluster {
   readonly isolator: Isolator | undefined;
   private client: ApiClient | undefined;
   /**
-   * What `client` was created from. The API's port changes if another process took it while the
-   * cluster was down, and the CA with each `kubeadm init`.
+   * The text of the kubeconfig that `client` was created from. The API's port changes if another
+   * process took it while the cluster was down, and the CA changes with each `kubeadm init`.
    */
   private clientKubeconfig: string | undefined;
   /**
@@ -305,7 +305,7 @@ export class Cluster {
     this.save();
   }
 
-  /** Records that a pending restore in place won't be finished. */
+  /** Records that a pending in-place restore won't be finished. */
   markRestoreFailed(): void {
     const { pending } = this.state;
     if (pending?.kind !== "restore-in-place") return;
@@ -534,7 +534,10 @@ export class Cluster {
     );
   }
 
-  /** Returns the nodes through which traffic can enter. Only those of the cluster run kube-proxy. */
+  /**
+   * Returns the nodes through which traffic can enter. Only nodes that have joined the cluster run
+   * kube-proxy. If none has joined, it returns all nodes.
+   */
   private listEntryNodes(): NodeSpec[] {
     const { spec } = this;
     const members = spec.nodes.filter((node) => isMember(getRole(this, node)));
@@ -575,8 +578,8 @@ export class Cluster {
   }
 
   /**
-   * Opens the host ports of a spec for which no other port can stand in, and closes those that it
-   * doesn't have.
+   * Opens the host ports for a spec's port mappings and registry, which can't fall back to another
+   * port. Closes the ones that the spec no longer has.
    */
   async setFixedPorts(spec: ClusterSpec): Promise<void> {
     await this.mappings.set(spec);
@@ -660,7 +663,8 @@ export class Cluster {
 
   /**
    * Deletes the controller manager's lease. A controller manager keeps its lease when it exits, so
-   * the next start would have to wait for that. All of them must have stopped.
+   * the next start would have to wait for the lease to expire. All controller managers must have
+   * stopped.
    */
   private async deleteManagerLease(): Promise<void> {
     const { clock, log } = this.deps;

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 800;
 export interface MemberStatus {
   node: string;
   term: number;
-  /** The member's own ID, and that of its leader. */
+  /** The member's own ID, and its leader's ID. */
   id: string;
   leader: string;
 }

@@ -13,7 +13,7 @@ import type { ReadyOptions } from "./up/wait-ready.ts";
 type BringUpOptions = ReadyOptions & LaunchOptions;
 type Step<Options> = (context: Context, options: Options) => void | Promise<void>;
 
-/** The steps that start processes. A new flotillad runs only these. */
+/** The steps that start processes. When flotillad restarts, it runs only these steps. */
 const LAUNCH_STEPS: readonly Step<LaunchOptions>[] = [
   startWatchdog,
   finishPending,

@@ -80,7 +80,7 @@ import { switchProxyMode } from "./up/proxy-mode.ts";
 import { clearStarting } from "./up/starting-file.ts";
 import type { Startup } from "./up/wait.ts";
 
-/** A call of a client that waits for its progress. */
+/** A call to the control API whose progress is streamed to the client. */
 export interface Call {
   steps: Steps;
   /** Aborts when the client disconnects. */
@@ -220,8 +220,8 @@ export class Daemon {
   }
 
   /**
-   * Restarts nodes whose disks have failed because the host's disk was full, once that has room
-   * again. Runs until `release`.
+   * Restarts nodes whose disks have failed because the host's disk was full, once the host has free
+   * space again. Runs until `release`.
    */
   async watchDisks(): Promise<void> {
     const { clock, log } = this.deps;
@@ -241,7 +241,10 @@ export class Daemon {
     }
   }
 
-  /** Keeps up with kubeadm on blank nodes. Runs until `release`. */
+  /**
+   * Polls for changes that kubeadm has made on blank nodes, and applies them to the cluster's
+   * state. Runs until `release`.
+   */
   async followKubeadm(): Promise<void> {
     const { clock, log } = this.deps;
     while (!this.released.signal.aborted && (!this.current || this.current.spec.blank)) {
@@ -310,7 +313,8 @@ export class Daemon {
       command.steps.info("The cluster exists, so it keeps its data");
     }
 
-    // The changes apply to the spec that a pending operation leaves.
+    // Finish any pending operation first, because the requested changes apply to the spec that
+    // results from it.
     await finishPending(context, command);
     const requested = this.admit(request);
     const toRemove = await this.host.updateSpec(cluster, this.deps, { ...command, requested });
@@ -356,14 +360,17 @@ export class Daemon {
     return this.current;
   }
 
-  /** Upgrades upstream's components, or resumes that. */
+  /** Upgrades upstream's components, or resumes an interrupted upgrade. */
   upgrade(request: UpgradeRequest, call: Call): Promise<void> {
     return this.runCommand(`upgrade ${request.source}`, request, call, (command) =>
       upgradeCluster(this.cluster(), this.deps, request.source, command),
     );
   }
 
-  /** Passes the gate ahead of an upgrade, during which the nodes must not be paused. */
+  /**
+   * Saves an undo snapshot ahead of an upgrade, because the nodes must not be paused during the
+   * upgrade itself.
+   */
   saveBeforeUpgrade(call: Call): Promise<void> {
     return this.runCommand("upgrade", { timeoutMs: 0 }, call, async ({ gate, canceled }) => {
       await gate.pass([{ kind: "etcd-data" }], { signal: canceled });
@@ -601,7 +608,8 @@ export class Daemon {
 
     return this.mutex.runExclusive(async () => {
       const result = await run({ ...startup, gate, canceled });
-      // After a failure, or while they search the undo snapshots, the user may need any of them.
+      // Old undo snapshots are only pruned after a success, and not when one of them was restored,
+      // because the user may still be looking for the right one.
       const isUndoing = title.startsWith("snapshot restore undo-");
       if (gate.snapshots.length > 0 && !isUndoing) await this.pruneUndoSnapshots(gate, steps);
       return result;
@@ -609,8 +617,8 @@ export class Daemon {
   }
 
   /**
-   * Completes what the user has asked another program to erase: the simulated cloud to terminate an
-   * instance, or Docker to remove a container.
+   * Runs a command that erases data without saving an undo snapshot. The user has already agreed to
+   * the loss, by terminating an instance in the simulated cloud or removing a Docker container.
    */
   private runDiscarding<T>(run: (command: Command) => Promise<T>): Promise<T> {
     const call = { steps: silentSteps(this.deps), canceled: this.released.signal };

@@ -124,7 +124,10 @@ export class Gate {
     });
   }
 
-  /** Records that the cluster has served since `pass`, so that the next one saves it again. */
+  /**
+   * Records that the cluster has served requests since `pass`, so that the next `pass` saves a new
+   * snapshot.
+   */
   expire(): void {
     if (this.state.kind === "saved") this.state = { kind: "unsaved" };
   }

@@ -28,7 +28,7 @@ export interface HollowProcess {
   readonly pid: number | undefined;
   /** How often the process has exited unexpectedly. */
   readonly restarts: number;
-  /** Starts the process, or adopts that of an earlier flotillad. */
+  /** Starts the process, or adopts the one that an earlier flotillad has started. */
   start(spec: ClusterSpec): Promise<void>;
   stop(): Promise<void>;
   /**

@@ -59,7 +59,7 @@ export function splitKubeletSettings(settings: readonly string[]): {
 /** The file with the flags that kubeadm has chosen for a node, in the kubelet's directory. */
 export const KUBEADM_FLAGS = "kubeadm-flags.env";
 
-/** Returns the text of that file. Its quoting is that of systemd.exec(5). */
+/** Returns the text of kubeadm-flags.env, quoted as systemd.exec(5) describes. */
 export function formatKubeadmFlags(flags: readonly string[]): string {
   const words = flags.map((flag) => flag.replaceAll(/[\s"'\\]/g, "\\$&"));
   return `KUBELET_KUBEADM_ARGS="${words.join(" ").replaceAll(/["\\]/g, "\\$&")}"\n`;

@@ -15,7 +15,8 @@ import { listObjects } from "./objects.ts";
 const HOSTNAME_LABEL = "kubernetes.io/hostname";
 
 /**
- * Returns a volume's directory relative to that of a node, or undefined if snapshots don't have it.
+ * Returns a volume's directory relative to a node's directory, or undefined if snapshots don't have
+ * it.
  */
 function directoryOn(node: NodeSpec, { spec }: PersistentVolume): string | undefined {
   const given = spec?.hostPath?.path ?? spec?.local?.path;

@@ -52,7 +52,7 @@ export const proxierBinding = {
  * The kubeconfig of components that need the API server before Services work. Its paths are
  * relative to its own directory, into which the kubelet also projects the token and the CA
  * certificate.
- * @param name that of the component's service account, and of the result
+ * @param name the name of the component's service account, and of the returned ConfigMap
  */
 export function accessConfig(
   name: string,

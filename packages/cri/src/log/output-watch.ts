@@ -51,7 +51,7 @@ export class OutputWatch {
 
   private poll(id: string, dir: string): void {
     if (!this.copy(id)) this.listen(id, dir);
-    // Copies what was written before the watch was established.
+    // Copy again, to get what was written before the watch was established.
     if (this.states.get(id)?.kind === "silent" && !this.copy(id)) return;
     // `copy` may have removed a container that has exited.
     if (this.states.has(id)) this.add(id, dir);

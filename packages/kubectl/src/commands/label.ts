@@ -39,7 +39,10 @@ export const label = command({
 const listed = (texts: readonly string[]): string =>
   hasLength(texts, 1) ? texts[0] : `[${texts.join(", ")}]`;
 
-/** @throws CommandError */
+/**
+ * Parses the arguments "KEY=VALUE" and "KEY-".
+ * @throws CommandError
+ */
 export function parseLabels(specs: readonly string[]): Pairs {
   const set: Record<string, string> = {};
   const remove: string[] = [];

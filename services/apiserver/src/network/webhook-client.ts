@@ -231,7 +231,7 @@ export class WebhookClient {
 
 /**
  * Returns the webhook's URL for error messages. For services it contains the port even if that is
- * 443, as upstream.
+ * 443, as in upstream.
  */
 function urlText({ url, service }: WebhookTarget, timeoutMs: number): string {
   const query = `timeout=${formatDuration(timeoutMs)}`;

@@ -21,7 +21,7 @@ import { measureNodes, measurePods } from "./measure.ts";
 type Measure = (ctx: ServerContext, filter: Filter) => Promise<KubeObject[]>;
 
 /**
- * Returns the operations get and list of nodes and pods in metrics.k8s.io, which `kubectl top` and
+ * Returns the get and list operations for nodes and pods in metrics.k8s.io, which `kubectl top` and
  * autoscalers use.
  */
 export function usageOperations(collector: UsageCollector): [string, Operation][] {
@@ -68,7 +68,10 @@ function objects(ctx: ServerContext, resource: string, filter: Filter): KubeObje
   return [...found].filter((entry) => filter.matches(entry)).map(({ object }) => object);
 }
 
-/** Selectors apply to the labels and fields of the node or pod itself. */
+/**
+ * Returns the filter for a request for metrics. Its selectors apply to the labels and fields of the
+ * node or pod itself.
+ */
 const filterOfCore = (ctx: ServerContext, call: Call, resource: string): Filter =>
   createFilter(getCoreDefinition(ctx, resource), call.info.namespace, call.info.name, call.query);
 

@@ -55,7 +55,7 @@ export function createImages(context: DockerContext) {
     },
 
     async pull(name: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string> {
-      // without a tag Docker would pull all tags
+      // Without a tag, Docker would pull all tags.
       const reference = /:[^/]*$|@/.test(name) ? name : `${name}:latest`;
       try {
         // The daemon doesn't store credentials. The client, such as `docker pull`, has to send
@@ -64,7 +64,7 @@ export function createImages(context: DockerContext) {
         const output = await docker.pull(reference, {
           authconfig: toDockerAuth(credentials),
           abortSignal: signal,
-        }); // the daemon stops without a client
+        }); // The daemon cancels the pull when its client disconnects.
         await followProgress(docker, output);
       } catch (error) {
         throw criErrors.failed(

@@ -8,8 +8,8 @@ import type { AuthInfo } from "./types.ts";
 
 export interface JwtOptions {
   /**
-   * PEM, or the secret itself for HMAC methods. If it is missing, the public key is derived from
-   * `privateKey`.
+   * The public key in PEM format, or the secret itself for HMAC methods. If it is missing, the
+   * public key is derived from `privateKey`.
    */
   readonly publicKey: Buffer | undefined;
   readonly privateKey: Buffer | undefined;
@@ -24,11 +24,11 @@ interface Keys {
 
 const MAX_CACHED = 4096;
 /**
- * Unauthenticated clients can start verifications, which run in the thread pool that disk writes
- * need too.
+ * The maximum number of concurrent verifications. Unauthenticated clients can start them, and they
+ * run in the same thread pool as disk writes.
  */
 const MAX_PENDING = 1024;
-/** RFC 7518, section 3.3. jose rejects shorter keys. */
+/** The minimum size of an RSA key (RFC 7518, section 3.3). jose rejects shorter keys. */
 const MIN_RSA_BITS = 2048;
 const CURVES: Record<string, string> = {
   ES256: "prime256v1",

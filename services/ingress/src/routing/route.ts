@@ -1,8 +1,8 @@
 import type { Pattern } from "./pattern.ts";
 
 /**
- * How a path must look. A prefix matches whole elements: "/foo" matches "/foo/bar" but not
- * "/foobar".
+ * How a request's path is matched. A prefix matches whole elements: "/foo" matches "/foo/bar" but
+ * not "/foobar".
  */
 export type PathMatch =
   | { kind: "exact"; value: string }
@@ -33,7 +33,10 @@ export interface HeaderChange {
   remove?: readonly string[];
 }
 
-/** The part of the path that was matched is replaced by `prefix`, or the whole path by `full`. */
+/**
+ * A change to a request's path. The kind "prefix" replaces the matched part of the path with
+ * `value`, and "full" replaces the whole path.
+ */
 export type PathChange = { kind: "full"; value: string } | { kind: "prefix"; value: string };
 
 export interface Redirect {
@@ -46,7 +49,9 @@ export interface Redirect {
    */
   port?: number;
   path?: PathChange;
-  /** The complete target. The other fields then have no meaning. */
+  /**
+   * The complete URL to redirect to. If it is set, `scheme`, `host`, `port` and `path` are ignored.
+   */
   location?: string;
 }
 
@@ -66,7 +71,7 @@ export type Protocol = "http" | "https" | "h2c" | "h2";
 export interface Target {
   /** The Service, as "namespace/name". */
   service: string;
-  /** The port's name in EndpointSlices. Empty if the service has only one port. */
+  /** The port's name in EndpointSlices. It is empty if the port has no name. */
   portName: string;
   port: number;
   protocol: Protocol;
@@ -76,7 +81,7 @@ export interface Backend {
   weight: number;
   /**
    * The Service port that receives the requests. Undefined if the route refers to something that
-   * doesn't exist or must not be used. Such a share of requests fails.
+   * doesn't exist or must not be used. The backend's share of the requests then fails.
    */
   target: Target | undefined;
   requestHeaders?: HeaderChange;
@@ -98,7 +103,7 @@ export interface Affinity {
   cookie: string;
   /** What follows the cookie's value, such as "; Path=/; HttpOnly". */
   attributes: string;
-  /** Whether the cookie is only sent by https. */
+  /** When the cookie gets the Secure attribute: always, or only if the request used TLS. */
   secure: "always" | "with-tls";
 }
 
@@ -148,14 +153,14 @@ export interface Limits {
 export interface RateLimit {
   perSecond: number;
   burst: number;
-  /** The networks of clients without a limit. */
+  /** The CIDRs of the clients that are exempt from the limit. */
   exempt?: readonly string[] | undefined;
 }
 
 /** How many requests each client may have open at the same time. */
 export interface ConnectionLimit {
   max: number;
-  /** The networks of clients without a limit. */
+  /** The CIDRs of the clients that are exempt from the limit. */
   exempt?: readonly string[] | undefined;
 }
 
@@ -186,8 +191,8 @@ export interface Rule {
   owner: string;
   logged: boolean;
   /**
-   * Fails closed: every request gets this status code, because the object needs a feature without
-   * which it would be exposed.
+   * If this is set, every request is rejected with this status code. The rule fails closed when the
+   * object needs a feature without which its backends would be exposed.
    */
   denyAll?: { code: number; reason: string };
   httpsOnly?: boolean;

@@ -96,7 +96,8 @@ function listPrograms({ file, patch }: ParsedRequest): string[] {
 function chooseSpec(layout: Layout, deps: UpDeps, { requested, rangeClaims }: CreateOptions) {
   const reserved = deps.driver.capabilities.usesHostNetwork ? [] : ENGINE_POOLS;
   const { runtime, upstream, blank } = mergeDocuments(requested);
-  // Upstream's kubelet has only one runtime, and only this one has the components' images.
+  // Upstream's kubelet supports only one runtime, and only the process runtime has the components'
+  // images.
   const needsProcess = upstream && (blank || hasNodePrograms(upstream));
   const patch = { ...requested.patch };
   if (needsProcess && !runtime) patch.runtime = "process";
@@ -116,7 +117,8 @@ async function chooseDistribution(
   const source = mergeDocuments(requested).upstream;
   if (!source) return checkFlags(spec, deps.install, layout);
 
-  // Without it, nft lists protocols by number, and a restarted kube-proxy deletes its own rules.
+  // Without this file, nft lists protocols by number, and a restarted kube-proxy deletes its own
+  // rules.
   if (!existsSync("/etc/protocols")) {
     throw new SpecError("upstream's kube-proxy needs /etc/protocols: sudo apt-get install netbase");
   }
@@ -139,7 +141,8 @@ async function chooseDistribution(
 
 /**
  * Whether the nodes can run upstream's kubelet. The addon that gives it a pod network only has
- * IPv4. In containers, only the claims of Flotilla's kubelet lose writes in a power failure.
+ * IPv4. If the nodes are containers, a power failure can only discard a volume's writes with
+ * Flotilla's kubelet.
  */
 function canRunUpstreamKubelet(
   { runtime, network }: ClusterSpec,

@@ -132,7 +132,7 @@ async function waitForApi({ cluster, clock, steps, deadlineMs, checkAbort }: Wai
   );
 }
 
-/** Reverts what an interrupted removal of workers has left. */
+/** Uncordons the workers that an interrupted removal has left cordoned. */
 async function uncordonRemainingNodes(wait: Wait, client: ApiClient): Promise<void> {
   const { cluster, clock, deadlineMs, checkAbort } = wait;
   for (const { name } of listCreatedAs(cluster.spec, "worker")) {

@@ -29,7 +29,10 @@ const FAMILIES = {
 } as const;
 
 const HAS_PORT = "meta l4proto { tcp, udp, sctp }";
-/** The address that the sender has used. Without root, that of the host is translated later. */
+/**
+ * Returns the nftables expression for the destination address that the sender has used. Without
+ * root, the host's address is translated later.
+ */
 const destination = (family: IpFamily): string => `ct original ${FAMILIES[family].header} daddr`;
 const forEachFamily = (render: (family: IpFamily) => string): string =>
   `${render("IPv4")}\n${render("IPv6")}`;

@@ -4,8 +4,8 @@ import { drillFor } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
 /**
- * The number of recent requests that determine the application's health. If a third of the requests
- * fail, this many rarely all succeed.
+ * The number of recent requests that determine the application's health. It is large enough that an
+ * application which fails a third of its requests rarely appears healthy.
  */
 const WINDOW = 10;
 /** The number of failures in a row after which the application is down, whatever came before. */
@@ -14,7 +14,7 @@ const DOWN_AFTER = 4;
 /** Runs the application's `probe` while a drill is open, and sums up its latest results. */
 export class HealthMonitor {
   private readonly env: DrillEnvironment;
-  /** Whether each request has worked, the oldest first. */
+  /** Whether each recent request has succeeded. The oldest result comes first. */
   private results: boolean[] = [];
 
   constructor(env: DrillEnvironment) {

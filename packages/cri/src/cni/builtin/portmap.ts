@@ -91,7 +91,8 @@ const ALL_ADDRESSES = ["0.0.0.0", "::"];
  * replies are routed back.
  */
 async function prepare(nat: Nat, address: string, bridge: string | undefined): Promise<void> {
-  // The chain exists already, or else the next commands fail.
+  // The error is ignored, because the chain may already exist. If it couldn't be created for
+  // another reason, the next commands fail.
   await nat("-N", HOST_PORTS).catch(() => {});
   const local = ["-m", "addrtype", "--dst-type", "LOCAL", "-j", HOST_PORTS];
   const masquerade = ["-m", "conntrack", "--ctstate", "DNAT", "-d", address, "-j", "MASQUERADE"];
