@@ -75,7 +75,7 @@ export class SpdyStream {
     if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.hold(this);
   }
 
-  /** Called by the connection when data arrives for this stream. */
+  /** Called by the connection when the peer has ended this stream. */
   receiveEnd(): void {
     if (this.endListener && !this.endBuffered) this.endListener();
     this.endBuffered = true;
