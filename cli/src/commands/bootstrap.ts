@@ -20,8 +20,8 @@ export const isHostCommand = (name: string | undefined): boolean =>
   name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
 
 /**
- * Adds the multi-host commands. They share their options with the nodes' `kubeadm`, so the bootstrap
- * workspace declares and parses them.
+ * Adds the multi-host commands. They share their options with the nodes' `kubeadm`, so the
+ * bootstrap workspace declares and parses them.
  */
 export function hostCommands(program: Command, context: Context): void {
   const add = (name: string, summary: string) =>

@@ -2,7 +2,8 @@ import { request } from "node:http";
 import { request as requestTls } from "node:https";
 
 /**
- * Probes a local health endpoint without verifying its certificate. Rejects unless the status is 200.
+ * Probes a local health endpoint without verifying its certificate. Rejects unless the status is
+ * 200.
  */
 export const isHealthy = (url: string): Promise<void> =>
   new Promise((resolve, reject) => {

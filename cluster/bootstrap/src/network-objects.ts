@@ -60,8 +60,8 @@ fi
 ip rule list | grep '^9600:.* lookup 9600' | while read -r _; do ip rule delete priority 9600 lookup 9600; done`;
 
 /**
- * What kube-proxy sets with its default configuration. The initial values are the kernel's defaults.
- * Whether it turns route_localnet on or off depends on its mode.
+ * What kube-proxy sets with its default configuration. The initial values are the kernel's
+ * defaults. Whether it turns route_localnet on or off depends on its mode.
  */
 const PROXY_SYSCTLS: SysctlChange[] = [
   { name: "bridge/bridge-nf-call-iptables", value: "1" },

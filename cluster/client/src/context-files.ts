@@ -114,7 +114,8 @@ export async function removeContexts(
     const record = config.getRecord(name);
     return record ? record.stateDir === stateDir : hasSameCa(config, admin, name);
   };
-  // `kubectl config use-context` writes to the first file, which may not be the one with the context.
+  // `kubectl config use-context` writes to the first file, which may not be the one with the
+  // context.
   const contextFile = findContextFile(kubeconfigFiles, name);
   const selectsOwn = contextFile !== undefined && isOwn(readKubeconfig(contextFile));
   const isAffected = (config: KubeconfigText) =>

@@ -221,7 +221,9 @@ async function bringUp(
   rmSync(path);
 }
 
-/** Returns "" if the user's Docker context doesn't exist, since Docker is only a source of images. */
+/**
+ * Returns "" if the user's Docker context doesn't exist, since Docker is only a source of images.
+ */
 function findDockerEndpoint({ hostEnv }: Context): string {
   try {
     return dockerEndpoint(hostEnv);

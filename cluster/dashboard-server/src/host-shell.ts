@@ -19,8 +19,8 @@ export interface HostShell {
  * Prepares a terminal's shell, in which `kubectl` uses this cluster.
  *
  * The shell doesn't read the user's startup files. Setting KUBECONFIG after them wouldn't suffice:
- * they may define an alias with --kubeconfig, change the variable before each prompt as direnv does,
- * or replace the shell with zsh or tmux.
+ * they may define an alias with --kubeconfig, change the variable before each prompt as direnv
+ * does, or replace the shell with zsh or tmux.
  *
  * Its KUBECONFIG begins with an empty file of its own. Tools such as `aws eks update-kubeconfig`
  * write to the first file. In admin.conf, they would redirect the scripts of labs and drills.

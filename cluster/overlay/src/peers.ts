@@ -24,7 +24,8 @@ export interface Peer {
 
 /**
  * Derives a peer from a Node. Returns undefined if it has no addresses yet. Only IPv4 is supported.
- * A host behind NAT reports its overlay address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
+ * A host behind NAT reports its overlay address as its InternalIP, with the kubelet flag
+ * --node-ip-in-pod-network.
  */
 export function getPeer({ spec, status }: Node): Peer | undefined {
   const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find(

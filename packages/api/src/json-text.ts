@@ -64,8 +64,9 @@ function escapeBytes(json: string): string {
 }
 
 /**
- * JSON tokens: opening quotes, empty objects and arrays, punctuation, and other literals. Whitespace
- * is skipped. A pattern for whole strings would overflow its stack on millions of escapes.
+ * JSON tokens: opening quotes, empty objects and arrays, punctuation, and other literals.
+ * Whitespace is skipped. A pattern for whole strings would overflow its stack on millions of
+ * escapes.
  */
 const TOKENS = /"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 

@@ -214,8 +214,8 @@ export function subtractQuantity(a: Quantity, b: Quantity): Quantity {
 export const ZERO_QUANTITY: Quantity = { nanos: 0n, format: "DecimalSI" };
 
 /**
- * Returns the value as an integer (bytes of memory, number of pods), rounded up, so that "100m" is 1.
- * undefined and "" are 0.
+ * Returns the value as an integer (bytes of memory, number of pods), rounded up, so that "100m" is
+ * 1. undefined and "" are 0.
  */
 export function quantityValue(text: string | undefined): number {
   return text ? Number(divideUp(parseQuantity(text).nanos, NANO)) : 0;

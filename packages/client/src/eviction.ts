@@ -9,8 +9,9 @@ import {
 import type { ApiClient } from "./client.ts";
 
 /**
- * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets --delete-emptydir-data`
- * does. "refuse" means that no controller would recreate the pod, so the drain must not start.
+ * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets
+ * --delete-emptydir-data` does. "refuse" means that no controller would recreate the pod, so the
+ * drain must not start.
  */
 export function drainVerdict(pod: Pod): "leave" | "evict" | "refuse" {
   if (isMirrorPod(pod)) return "leave";

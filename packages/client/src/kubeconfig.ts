@@ -15,7 +15,9 @@ export interface ClientConfig {
    * the client recovers as soon as it can, which suits tools.
    */
   followsClientGo?: boolean;
-  /** If set, client-go's backoff only applies after the first response. See `CLUSTER_STARTING_ENV`. */
+  /**
+   * If set, client-go's backoff only applies after the first response. See `CLUSTER_STARTING_ENV`.
+   */
   isClusterStarting?: boolean;
   tls: TlsConfig;
   credentials: Credentials;

@@ -53,7 +53,9 @@ export const getBuildCopy = (stateDir: string): Build => ({
   dist: join(getCopyDirectory(stateDir), "dist"),
 });
 
-/** Whether a build is part of Flotilla's container image, which never changes, and needs no copy. */
+/**
+ * Whether a build is part of Flotilla's container image, which never changes, and needs no copy.
+ */
 export const isInImage = ({ dist }: Build): boolean =>
   dist === NODE_INSTALL.dist && existsSync(`${FLOTILLA_PATHS.installation}/start.sh`);
 
@@ -98,7 +100,9 @@ export async function copyBuild(build: Build, stateDir: string): Promise<void> {
   }
 }
 
-/** Whether a cluster has a copy of which no file is missing or cut off, as after a power failure. */
+/**
+ * Whether a cluster has a copy of which no file is missing or cut off, as after a power failure.
+ */
 export function hasIntactCopy(stateDir: string): boolean {
   const sizes = readSizes(stateDir);
   const hasSize = ([path, size]: [string, unknown]) =>

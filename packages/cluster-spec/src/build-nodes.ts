@@ -3,7 +3,10 @@ import { formatFlagValues } from "./flags.ts";
 import type { NodeDoc, TaintDoc } from "./schema.ts";
 import { type NodeSpec, type PortMapping, withNode } from "./spec.ts";
 
-/** Gives the nodes of a parsed cluster file their names and addresses. Control plane nodes come first. */
+/**
+ * Gives the nodes of a parsed cluster file their names and addresses. Control plane nodes come
+ * first.
+ */
 export function buildNodes(nodes: readonly NodeDoc[]): NodeSpec[] {
   const names = nodes.map(({ name }) => name).filter((name) => name !== undefined);
   const ordered = [

@@ -27,8 +27,8 @@ export interface Change {
 }
 
 /**
- * Plans the update of an existing cluster by `flotilla up`. `refused` explains each attempt to change
- * what is immutable. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. `refused` explains each attempt to
+ * change what is immutable. Pure.
  */
 export function planChange(cluster: ClusterRecord, desired: DesiredCluster): Change {
   const before = cluster.spec;

@@ -38,8 +38,8 @@ export interface NetworkOptions extends Partial<Ranges> {
 }
 
 /**
- * Splits the CIDRs of a document by IP family. In a dual-stack cluster, a field may have one of each,
- * separated by a comma, as in kind.
+ * Splits the CIDRs of a document by IP family. In a dual-stack cluster, a field may have one of
+ * each, separated by a comma, as in kind.
  */
 export function getNetworkOptions({ networking = {} }: ClusterDocument): NetworkOptions {
   const { ipFamily } = networking;

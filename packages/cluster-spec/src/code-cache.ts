@@ -1,5 +1,6 @@
 /**
- * Keeps the bytecode of each bundle in a file next to it. V8 runs bytecode without verifying it, so:
+ * Keeps the bytecode of each bundle in a file next to it. V8 runs bytecode without verifying it,
+ * so:
  * 1. A cache is only loaded if whoever can write it can also write the bundle.
  * 2. A cache starts with the hash of the source and the bytecode. V8 only compares their lengths.
  * 3. A cache depends neither on paths nor on timestamps, so it stays valid in an image.

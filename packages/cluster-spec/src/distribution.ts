@@ -1,8 +1,8 @@
 /**
  * A distribution provides etcd, the control plane and kube-proxy: Flotilla's own, or a release of
- * upstream's. It may also provide kubeadm and the kubelet. Everything else is always
- * Flotilla's. This file has all differences between the two. Other code asks for a binary, a flag or
- * a capability.
+ * upstream's. It may also provide kubeadm and the kubelet. Everything else is always Flotilla's.
+ * This file has all differences between the two. Other code asks for a binary, a flag or a
+ * capability.
  */
 import { FLOTILLA_VERSION, GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
 import { type FlagValues, withFlags } from "./flags.ts";

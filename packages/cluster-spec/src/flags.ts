@@ -134,7 +134,8 @@ export const formatFlagValues = (values: Record<string, unknown>): FlagValues =>
 const APPENDED = new Set(["node-labels", "enable-admission-plugins"]);
 
 /**
- * Adds the user's flags to `args`, overriding flags with the same name. Each argument has the form --name=value.
+ * Adds the user's flags to `args`, overriding flags with the same name. Each argument has the form
+ * --name=value.
  */
 export function withFlags(
   args: readonly string[],

@@ -472,7 +472,9 @@ export const CLUSTER_FILE_SCHEMA = z.strictObject({
   ...fileOptions.shape,
 });
 
-/** Describes the cluster that a user wants. An absent field keeps its current value, or its default. */
+/**
+ * Describes the cluster that a user wants. An absent field keeps its current value, or its default.
+ */
 export type ClusterDocument = z.output<typeof CLUSTER_SCHEMA>;
 export type CloudDoc = NonNullable<ClusterDocument["cloud"]>;
 export type NodeDoc = z.output<typeof node>;

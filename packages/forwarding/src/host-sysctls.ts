@@ -30,8 +30,8 @@ const read = (name: string): string | undefined =>
 
 /**
  * Returns what enabling IP forwarding would change, or nothing if it is enabled. The kernel copies
- * the setting to every interface. For IPv4 it also sets accept_redirects to the opposite, so turning
- * forwarding on and off makes a hardened host accept ICMP redirects.
+ * the setting to every interface. For IPv4 it also sets accept_redirects to the opposite, so
+ * turning forwarding on and off makes a hardened host accept ICMP redirects.
  */
 export function listForwardingChanges(family: "ipv4" | "ipv6"): SysctlChange[] {
   const main = `${family}/conf/all/forwarding`;

@@ -94,7 +94,9 @@ export function issueControlPlane(
   };
 }
 
-/** Issues a client certificate. Its common name is the user, and its organizations are the groups. */
+/**
+ * Issues a client certificate. Its common name is the user, and its organizations are the groups.
+ */
 export function issueUser({ ca }: ClusterCas, subject: Subject, env: IssueEnv): KeyPair {
   return issue(ca, { subject, usages: ["client"] }, env);
 }

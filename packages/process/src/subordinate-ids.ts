@@ -27,7 +27,8 @@ export function parseRanges(text: string, name: string, uid: number): IdRange[] 
 }
 
 /**
- * Returns the arguments for newuidmap(1): this user maps to 0, and the subordinate IDs follow from 1.
+ * Returns the arguments for newuidmap(1): this user maps to 0, and the subordinate IDs follow from
+ * 1.
  * @param id this user's UID or GID
  */
 export function mapArguments(id: number, ranges: readonly IdRange[]): string[] {

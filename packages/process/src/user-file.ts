@@ -75,7 +75,9 @@ export function getBackupPath(directory: string, path: string): string {
   return join(directory, `${basename(target)}-${hash}`);
 }
 
-/** Creates a directory and its parents. Under `sudo -E`, they belong to the user and not to root. */
+/**
+ * Creates a directory and its parents. Under `sudo -E`, they belong to the user and not to root.
+ */
 export function makeUserDirectory(path: string): void {
   if (existsSync(path)) return;
   makeUserDirectory(dirname(path));

@@ -69,7 +69,9 @@ export interface Clone {
   kubeconfig: string;
   /** The directory in which running experiments are listed. */
   running: string;
-  /** The value of FLOTILLA_HOME with which commands find the clone, and none of the user's clusters. */
+  /**
+   * The value of FLOTILLA_HOME with which commands find the clone, and none of the user's clusters.
+   */
   home: string;
 }
 
@@ -85,8 +87,8 @@ const START_SNAPSHOT = "explore-start";
 const DISCARD: RestorePolicy = { discard: true, onSaved() {} };
 
 /**
- * Searches a clone of the user's cluster for a fault schedule that fails an experiment, and resolves
- * to the exit code of the verdict.
+ * Searches a clone of the user's cluster for a fault schedule that fails an experiment, and
+ * resolves to the exit code of the verdict.
  */
 export function exploreClone(deps: ExploreDeps, config: ExploreConfig): Promise<number> {
   const { signal } = deps;
@@ -178,7 +180,8 @@ async function searchAndReport(
   const { metadata } = source.experiment;
 
   const catalog = await findFaults(source, deps);
-  // The snapshot that the clone was created from lacks its addons, so restoring that would reboot it.
+  // The snapshot that the clone was created from lacks its addons, so restoring that would reboot
+  // it.
   await control.saveSnapshot(START_SNAPSHOT, signal);
 
   let failed: FileOutcome | undefined;

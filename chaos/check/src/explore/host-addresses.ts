@@ -1,6 +1,6 @@
-// Probes and loads connect from the host. A Service is looked up in the clone, but any other address
-// leads where it always has: a cluster IP, a NodePort or a port on localhost to the user's cluster.
-// The load would then write to that cluster, and no fault would affect it. Pure.
+// Probes and loads connect from the host. A Service is looked up in the clone, but any other
+// address leads where it always has: a cluster IP, a NodePort or a port on localhost to the user's
+// cluster. The load would then write to that cluster, and no fault would affect it. Pure.
 import { isIP } from "node:net";
 import type { ExperimentWithoutFaults } from "@flotilla/chaos-experiment";
 

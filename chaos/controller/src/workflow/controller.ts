@@ -301,9 +301,9 @@ export class WorkflowController {
   }
 
   /**
-   * Reads the exit codes and logs of terminated tasks whose nodes don't have them yet, by node name.
-   * A log that can't be read must not block the rest of the workflow, because one of its faults may
-   * be the cause and must still be healed at its deadline.
+   * Reads the exit codes and logs of terminated tasks whose nodes don't have them yet, by node
+   * name. A log that can't be read must not block the rest of the workflow, because one of its
+   * faults may be the cause and must still be healed at its deadline.
    */
   private async readResults(
     nodes: readonly Stored<WorkflowNodeObject>[],

@@ -20,7 +20,8 @@ const BLOCKED_MS = 4000;
 
 /**
  * Returns the pods that `kubectl drain --ignore-daemonsets --delete-emptydir-data` would have to
- * remove from a node. The clients of workloads stay, since they stand for users outside the cluster.
+ * remove from a node. The clients of workloads stay, since they stand for users outside the
+ * cluster.
  */
 export async function listDrainedPods(
   api: ApiClient,

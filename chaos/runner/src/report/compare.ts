@@ -47,7 +47,9 @@ export function compare(
   ].join("");
 }
 
-/** Names the components, flags, proxy mode and failover shortcuts of each report that records them. */
+/**
+ * Names the components, flags, proxy mode and failover shortcuts of each report that records them.
+ */
 export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
   results.flatMap(({ distribution, failoverShortcuts, flags = [], proxyMode, caveat }, i) => [
     ...(distribution ? [`Components in ${names[i]}: ${distribution}`] : []),

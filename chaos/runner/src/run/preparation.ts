@@ -70,7 +70,8 @@ const isPreparable = (pod: Pod): boolean =>
 
 /**
  * Prepares one pod at a time, as a rolling update would, because that may restart its containers.
- * @param run.held gets the preparations, which the caller releases after the run, also if this fails
+ * @param run.held gets the preparations, which the caller releases after the run, also if this
+ *   fails
  * @throws Error if a pod can't be prepared, or doesn't become ready again
  */
 export async function preparePods(

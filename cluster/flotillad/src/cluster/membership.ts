@@ -1,5 +1,5 @@
-// Finds out from the files of blank nodes what kubeadm has made of them. kubeadm reports nothing, so
-// this also covers what users do by hand.
+// Finds out from the files of blank nodes what kubeadm has made of them. kubeadm reports nothing,
+// so this also covers what users do by hand.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { type Membership, NODE_PATHS, type Role } from "@flotilla/cluster-spec";

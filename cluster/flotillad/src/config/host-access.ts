@@ -33,7 +33,9 @@ export function requireHostAccess(
   }
 }
 
-/** Describes the mounts of the host that these nodes have, and didn't have in the same way before. */
+/**
+ * Describes the mounts of the host that these nodes have, and didn't have in the same way before.
+ */
 export function listNewMounts(
   nodes: readonly NodeMounts[],
   before: readonly NodeMounts[] = [],

@@ -1,5 +1,5 @@
-// Copies upstream's binaries into a cluster's state directory, which all nodes see. The cluster then
-// depends neither on the user's directory nor on the image store.
+// Copies upstream's binaries into a cluster's state directory, which all nodes see. The cluster
+// then depends neither on the user's directory nor on the image store.
 import { createHash } from "node:crypto";
 import { constants, existsSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { chmod, copyFile, readFile } from "node:fs/promises";

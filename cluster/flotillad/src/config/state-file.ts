@@ -20,8 +20,8 @@ export interface ServicePort {
 }
 
 /**
- * An operation that has begun to erase data and hasn't finished. An upgrade is none: its progress is
- * in the spec, because a snapshot must be able to hold a partly upgraded cluster.
+ * An operation that has begun to erase data and hasn't finished. An upgrade is none: its progress
+ * is in the spec, because a snapshot must be able to hold a partly upgraded cluster.
  */
 export type PendingOperation =
   /** The nodes' files are being replaced. No node may start until they are. */

@@ -78,7 +78,9 @@ export async function copyImages(
   }
 }
 
-/** Copies the images of `flotilla image add`. Those that are limited to namespaces are components. */
+/**
+ * Copies the images of `flotilla image add`. Those that are limited to namespaces are components.
+ */
 async function copyAddedImages(source: Layout, target: Layout): Promise<void> {
   for (const image of await listImages(source.images)) {
     if (image.namespaces) continue;

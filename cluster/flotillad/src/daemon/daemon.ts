@@ -106,8 +106,8 @@ const DISK_LIMIT_INTERVAL_MS = 1000;
 const KUBEADM_POLL_INTERVAL_MS = 500;
 
 /**
- * Manages the lifecycle of one cluster for the control API. It runs one command at a time, gives each
- * one a gate, and resumes after a crash. `bring-up.ts` has the steps of `flotilla up`, and
+ * Manages the lifecycle of one cluster for the control API. It runs one command at a time, gives
+ * each one a gate, and resumes after a crash. `bring-up.ts` has the steps of `flotilla up`, and
  * `operations/` has the operations that must pass the gate.
  */
 export class Daemon {
@@ -441,8 +441,8 @@ export class Daemon {
   }
 
   /**
-   * Removes a worker whose container the user has removed, unless it has come back while this waited
-   * for other operations. Resolves to whether it did. The node's volumes are kept.
+   * Removes a worker whose container the user has removed, unless it has come back while this
+   * waited for other operations. Resolves to whether it did. The node's volumes are kept.
    */
   removeIfAbsent(name: string): Promise<boolean> {
     return this.runDiscarding(async (command) => {

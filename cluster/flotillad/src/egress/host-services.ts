@@ -64,8 +64,8 @@ export class HostServices {
   }
 
   /**
-   * Keeps the load balancers, and the DNS of an isolated cluster, up to date with the Services. Does
-   * nothing if it is already doing so with this client.
+   * Keeps the load balancers, and the DNS of an isolated cluster, up to date with the Services.
+   * Does nothing if it is already doing so with this client.
    */
   watchServices({ network, cloud }: ClusterSpec, client: ApiClient): void {
     this.deps.isolator?.watchServices(client);

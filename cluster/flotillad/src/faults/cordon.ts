@@ -32,7 +32,9 @@ export function cordonFault(api: () => ApiClient, id: string, node: string): Inj
   };
 }
 
-/** Keeps new pods off a node that is being removed. A later start heals it, if the node has stayed. */
+/**
+ * Keeps new pods off a node that is being removed. A later start heals it, if the node has stayed.
+ */
 export function createRemovalCordon(client: ApiClient, node: string): InjectedFault {
   return cordonFault(() => client, "node-removal", node);
 }

@@ -138,8 +138,8 @@ const exclusively = (injected: InjectedFault, exclusive: readonly string[]): Inj
   Object.assign(injected, { exclusive });
 
 /**
- * Names an exclusive resource. A member gets its faults over TLS, so they could be neither reapplied
- * nor healed while its certificate is expired.
+ * Names an exclusive resource. A member gets its faults over TLS, so they could be neither
+ * reapplied nor healed while its certificate is expired.
  */
 const describeFaultApi = (node: string, subsystem: string) =>
   `etcd@${node}, whose ${subsystem} faults need a valid certificate,`;

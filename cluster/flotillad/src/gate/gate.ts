@@ -49,7 +49,9 @@ export type { Permit };
 export interface SaveOptions {
   /** Cancels the snapshot. */
   signal: AbortSignal;
-  /** Set if the operation has frozen the nodes, so that the snapshot lacks no acknowledged write. */
+  /**
+   * Set if the operation has frozen the nodes, so that the snapshot lacks no acknowledged write.
+   */
   isFrozen?: boolean;
   /** Images that the operation replaces. The snapshot gets them even if no pod uses them. */
   images?: readonly string[];

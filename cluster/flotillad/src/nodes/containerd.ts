@@ -61,7 +61,9 @@ export function ensureMirrorToken(layout: Layout, random: Random): string {
   return token;
 }
 
-/** Writes a node's containerd configuration and CNI plugins. It keeps what users commonly replace. */
+/**
+ * Writes a node's containerd configuration and CNI plugins. It keeps what users commonly replace.
+ */
 export function writeContainerdFiles(
   layout: NodeLayout,
   hostCniPath: string,

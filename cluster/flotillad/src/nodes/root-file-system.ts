@@ -60,7 +60,9 @@ export const getToolsSocket = (toolsDirectory: string): string => `${toolsDirect
 export const getToolsLayer = ({ layout, node }: NodeContext): string =>
   join(layout.nodeTools(node.name), "layer");
 
-/** Returns the base directories that are symlinks on this host, such as /bin, with their targets. */
+/**
+ * Returns the base directories that are symlinks on this host, such as /bin, with their targets.
+ */
 export function readBaseLinks(): Record<string, string> {
   const links = BASE_DIRECTORIES.filter(
     (path) => dirname(path) === "/" && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink(),

@@ -20,8 +20,8 @@ export interface Relocation {
 }
 
 /**
- * The addons that depend on the cluster's addresses and disks, by their names in `ADDON_RECORD`. The clone installs its
- * own.
+ * The addons that depend on the cluster's addresses and disks, by their names in `ADDON_RECORD`.
+ * The clone installs its own.
  */
 const HOST_ADDONS = {
   "DaemonSet.kube-proxy": "daemonsets/kube-system/kube-proxy",

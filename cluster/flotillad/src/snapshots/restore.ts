@@ -1,7 +1,7 @@
 // A restore has two phases. `stage` copies the snapshot next to the nodes' files while the cluster
-// runs, and may fail or be canceled without any effect. Then `commit` powers the nodes off and writes
-// the decision to cluster.json, and `finish` replaces the files. If flotillad is killed after that,
-// the next one calls `finish` again, which then copies the snapshot itself.
+// runs, and may fail or be canceled without any effect. Then `commit` powers the nodes off and
+// writes the decision to cluster.json, and `finish` replaces the files. If flotillad is killed
+// after that, the next one calls `finish` again, which then copies the snapshot itself.
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -82,7 +82,9 @@ export function restoredSpec(
   };
 }
 
-/** Returns the status after a restore. Nodes that the snapshot doesn't have keep their memberships. */
+/**
+ * Returns the status after a restore. Nodes that the snapshot doesn't have keep their memberships.
+ */
 function getRestoredStatus(current: ClusterRecord, saved: ClusterRecord): ClusterStatus {
   const status = structuredClone(saved.status);
   if (!status.memberships) return status;

@@ -34,7 +34,9 @@ import { makeNodeDirectory } from "@flotilla/supervisor";
 import { cloneDevices, cloneSys, mountDev, mountIdentity, protectProc } from "./kernel-files.ts";
 import { attach, CLONES_READ_ONLY, type Tree, Trees } from "./trees.ts";
 
-/** The top-level directories of the Filesystem Hierarchy Standard that no base directory provides. */
+/**
+ * The top-level directories of the Filesystem Hierarchy Standard that no base directory provides.
+ */
 const DIRECTORIES = {
   "/etc": 0o755,
   "/home": 0o755,
@@ -144,8 +146,8 @@ export function unmountVolumes({ paths, initPid }: NodeRoot): void {
 const getNamespaceFile = (pid: number): string => `/proc/${pid}/ns/mnt`;
 
 /**
- * Returns the trees of a base directory, outer ones first. In a user namespace, a directory can't be
- * an overlay's layer if the host has a mount below it, as WSL 2 has in /usr/lib. It is then
+ * Returns the trees of a base directory, outer ones first. In a user namespace, a directory can't
+ * be an overlay's layer if the host has a mount below it, as WSL 2 has in /usr/lib. It is then
  * read-only, and if the node's tools belong below it, its subdirectories become the overlays.
  * @throws Error if the node would lack its tools
  */
@@ -189,7 +191,8 @@ const listSubdirectories = ({ path, layers }: BaseDirectory): BaseDirectory[] =>
 
 /**
  * Mounts a base directory's overlay, and returns its mount point. It hides its own writable layer,
- * so on the host, the node's directory has the files that the node has changed at their usual paths.
+ * so on the host, the node's directory has the files that the node has changed at their usual
+ * paths.
  */
 function mountBase(root: string, { path, layers }: BaseDirectory, log: Logger): string {
   const writable = {

@@ -15,7 +15,8 @@ import { addTxnCommand } from "./txn.ts";
 import { addWatchCommand } from "./watch.ts";
 
 /**
- * Global options. Each can also be set by an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints.
+ * Global options. Each can also be set by an environment variable, such as ETCDCTL_ENDPOINTS for
+ * --endpoints.
  */
 const GLOBAL: [flags: string, help: string, value?: string][] = [
   ["--endpoints <list>", "gRPC endpoints", "127.0.0.1:2379"],

@@ -5,7 +5,10 @@ import { powerCommand, shutdown } from "./power.ts";
 import { systemctl } from "./systemctl.ts";
 import type { NodeToolDeps } from "./units.ts";
 
-/** Runs one command line of a node's `systemctl`, `journalctl` or `reboot`. Resolves to the exit code. */
+/**
+ * Runs one command line of a node's `systemctl`, `journalctl` or `reboot`. Resolves to the exit
+ * code.
+ */
 export async function runNodeTool(
   deps: NodeToolDeps,
   tool: string,

@@ -36,7 +36,8 @@ export function autoscalerTls(
     );
   }
 
-  // Upstream's names for these fields. The file is for `cluster-autoscaler --cloud-provider=externalgrpc --cloud-config=FILE`.
+  // Upstream's names for these fields. The file is for `cluster-autoscaler
+  // --cloud-provider=externalgrpc --cloud-config=FILE`.
   const formatConfig = (locate: (name: string) => string) =>
     Object.entries({
       address: `${address}:${port}`,

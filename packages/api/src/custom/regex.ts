@@ -69,7 +69,9 @@ export function withRegexBudget<T>(budget: RegexBudget, run: () => T): T {
   return runWith(activeBudget ?? budget, run);
 }
 
-/** Runs a synchronous function whose regular expressions don't count against its caller's budget. */
+/**
+ * Runs a synchronous function whose regular expressions don't count against its caller's budget.
+ */
 export const withoutRegexBudget = <T>(run: () => T): T => runWith(undefined, run);
 
 function runWith<T>(budget: RegexBudget | undefined, run: () => T): T {

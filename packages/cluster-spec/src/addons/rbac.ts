@@ -21,7 +21,8 @@ const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SY
 
 /**
  * Permissions of per-node components beyond upstream's default roles.
- * @param hasAccounts whether kube-proxy and DNS use service accounts rather than client certificates
+ * @param hasAccounts whether kube-proxy and DNS use service accounts rather than client
+ *   certificates
  */
 const nodeGrants = (hasAccounts: boolean): Grant[] => [
   {

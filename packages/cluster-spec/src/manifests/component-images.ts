@@ -107,7 +107,8 @@ export async function registerComponentImages(
 export const getCommandsDir = (imageDir: string): string => join(dirname(imageDir), "tools");
 
 /**
- * Writes the commands that upstream's images have in their PATH, such as kube-apiserver and etcdctl.
+ * Writes the commands that upstream's images have in their PATH, such as kube-apiserver and
+ * etcdctl.
  * @param onNode the path at which nodes have `dir`
  */
 function writeCommands(dir: string, onNode: string, install: Install): void {

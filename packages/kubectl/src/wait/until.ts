@@ -19,7 +19,8 @@ const isOutage = (error: unknown): boolean =>
 
 /**
  * Watches an object until `test` returns a value. The object is undefined while it doesn't exist.
- * Once the object has been read, it outlasts outages of the API, as client-go's `UntilWithSync` does.
+ * Once the object has been read, it outlasts outages of the API, as client-go's `UntilWithSync`
+ * does.
  * @returns undefined on timeout
  */
 export async function until<T>(

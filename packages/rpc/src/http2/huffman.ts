@@ -20,8 +20,8 @@ const MAX_PADDING_BITS = 7;
 
 /**
  * The decoding tree. Each inner node has two numbers, one for the bit 0 and one for the bit 1. A
- * positive number is the position of the next node, and a negative number n stands for the symbol -1 -
- * n.
+ * positive number is the position of the next node, and a negative number n stands for the symbol
+ * -1 - n.
  */
 const TREE = build(BITS.trim().split(/\s+/).map(Number));
 

@@ -32,7 +32,8 @@ export interface FlowControllerDeps {
 
 export interface FairnessConfig {
   /**
-   * Seats of the whole server: the sum of --max-requests-inflight and --max-mutating-requests-inflight.
+   * Seats of the whole server: the sum of --max-requests-inflight and
+   * --max-mutating-requests-inflight.
    */
   seats: number;
   /** A request that waits longer is rejected. */

@@ -257,8 +257,8 @@ function loadWebhookTarget(path: string, clock: Clock): WebhookTarget {
 }
 
 /**
- * Expands --default-audit, unless the command line has an audit flag. A user who follows Kubernetes'
- * documentation can then add those anywhere in the static pod's manifest.
+ * Expands --default-audit, unless the command line has an audit flag. A user who follows
+ * Kubernetes' documentation can then add those anywhere in the static pod's manifest.
  */
 export function withDefaultAudit(argv: readonly string[]): string[] {
   const prefix = "--default-audit=";

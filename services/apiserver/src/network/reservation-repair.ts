@@ -71,7 +71,8 @@ export class ReservationRepair {
 
   /**
    * Creates the records that were lost while no server was running. Resolves when that is done, so
-   * that the server can then allocate addresses and ports. Repairs continue until the signal aborts.
+   * that the server can then allocate addresses and ports. Repairs continue until the signal
+   * aborts.
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.createMissingRecords();

@@ -33,7 +33,9 @@ const MAX_SILENCE_MS = 15_000;
 const MIN_WATCH_TERMINATION_RATE = 200;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
-/** A change ages out of the caches after one to two periods. Upstream: DefaultEventFreshDuration. */
+/**
+ * A change ages out of the caches after one to two periods. Upstream: DefaultEventFreshDuration.
+ */
 const HISTORY_PERIOD_MS = 75_000;
 const MAX_WRITTEN = 1_000;
 const NO_LEASE = "0";
@@ -269,7 +271,9 @@ export class EtcdStore {
     return () => this.interruptListeners.delete(listener);
   }
 
-  /** Ends the open watches within `graceMs`, spread out so that they don't all reconnect at once. */
+  /**
+   * Ends the open watches within `graceMs`, spread out so that they don't all reconnect at once.
+   */
   async endWatches(graceMs: number): Promise<void> {
     const listeners = [...this.interruptListeners];
     const perSecond = Math.max((1000 * listeners.length) / graceMs, MIN_WATCH_TERMINATION_RATE);

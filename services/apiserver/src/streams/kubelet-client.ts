@@ -27,8 +27,8 @@ export interface KubeletRequest {
   headers?: OutgoingHttpHeaders;
   signal?: AbortSignal;
   /**
-   * Whether the kubelet's certificate isn't verified, as `kubectl logs --insecure-skip-tls-verify-backend`
-   * requests.
+   * Whether the kubelet's certificate isn't verified, as `kubectl logs
+   * --insecure-skip-tls-verify-backend` requests.
    */
   skipTlsVerify?: boolean;
 }

@@ -70,7 +70,8 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     deps.log.error("could not build the pause image", { image: config.pauseImage, error }),
   );
 
-  // The last label distinguishes the containers of several runtimes that were started without --labels.
+  // The last label distinguishes the containers of several runtimes that were started without
+  // --labels.
   const labels = { ...config.labels, "flotilla.cri.root": config.rootDir };
   return {
     ...deps,

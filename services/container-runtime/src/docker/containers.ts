@@ -295,9 +295,9 @@ export class Containers {
 }
 
 /**
- * Reads the files of a process that the kubelet needs for its statistics. It can't read them itself,
- * because Docker's containers are outside of the node's PID namespace. Returns undefined if the
- * process has exited.
+ * Reads the files of a process that the kubelet needs for its statistics. It can't read them
+ * itself, because Docker's containers are outside of the node's PID namespace. Returns undefined if
+ * the process has exited.
  */
 function readProcFiles(pid: number): Record<string, string> | undefined {
   const read = (file: string) => readFileSync(`/proc/${pid}/${file}`, "utf8");

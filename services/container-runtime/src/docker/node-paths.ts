@@ -1,4 +1,5 @@
-// The Docker daemon runs on the host, and resolves paths there. The kubelet names those of its node.
+// The Docker daemon runs on the host, and resolves paths there. The kubelet names those of its
+// node.
 
 import { join, relative } from "node:path";
 import { criErrors } from "@flotilla/cri";

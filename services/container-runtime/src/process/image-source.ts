@@ -201,7 +201,8 @@ export function toCriImage(image: StoredImage): Image {
     id: image.id,
     repoTags: image.name.includes("@") ? [] : [image.name],
     repoDigests: image.repoDigest ? [image.repoDigest] : [],
-    // An image on the node's root has no files of its own, but upstream's client rejects a size of 0.
+    // An image on the node's root has no files of its own, but upstream's client rejects a size of
+    // 0.
     size: Math.max(1, image.sizeBytes),
     uid: isNumber ? { value: Number(user) } : undefined,
     username: isNumber ? "" : user,

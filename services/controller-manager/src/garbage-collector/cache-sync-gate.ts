@@ -6,8 +6,8 @@ const SYNC_TIMEOUT_MS = 30_000;
 /**
  * Blocks the garbage collector until the informers of all kinds have synced. Before that it doesn't
  * know all dependents of an owner. If it finalized an owner that was deleted with the policy
- * "Orphan", it would later delete the dependents that it had missed.
- *  Some kinds can't be listed, such as custom resources whose conversion webhook is down, so there is a timeout.
+ * "Orphan", it would later delete the dependents that it had missed. Some kinds can't be listed,
+ * such as custom resources whose conversion webhook is down, so there is a timeout.
  */
 export class CacheSyncGate {
   private readonly clock: Clock;

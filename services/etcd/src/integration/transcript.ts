@@ -47,7 +47,8 @@ export function readTranscript(path: string): Transcript {
 
 /** Runs every command and returns the text of the file with the actual output. */
 export async function play(transcript: Transcript, kind: Kind): Promise<string> {
-  // Sessions show who leads. An early election can depose a new leader if the host delays its votes.
+  // Sessions show who leads. An early election can depose a new leader if the host delays its
+  // votes.
   const extra =
     kind === "etcd"
       ? ["--logger=zap", "--enable-v2=false"]

@@ -74,8 +74,8 @@ export class Replica {
   /** Whether the connection to the current leader has broken. */
   private leaderDisconnected = false;
   /**
-   * What became of the leader of a term. In etcd, one that has only stepped down keeps the proposals
-   * that it still receives, and passes them to its successor. Here their senders do that.
+   * What became of the leader of a term. In etcd, one that has only stepped down keeps the
+   * proposals that it still receives, and passes them to its successor. Here their senders do that.
    */
   private formerLeader: { term: number; fate: "exited" | "stepped-down" } | undefined;
   private campaignTimer: Timer | undefined;

@@ -59,7 +59,8 @@ interface UpgradeOptions extends Startup {
  * Upgrades a cluster to another upstream release, one component at a time. The command's timeout
  * applies to each component. An interruption stops the upgrade before the next one.
  * @param source a version, or the absolute path of a directory
- * @throws UsageError, SpecError or DataLossError before anything has changed, or Error if it can be resumed
+ * @throws UsageError, SpecError or DataLossError before anything has changed, or Error if it can be
+ *   resumed
  */
 export async function upgradeCluster(
   cluster: Cluster,
@@ -150,7 +151,8 @@ async function upgradeStaticPods(
   function replace(pod: StaticPod): Promise<void> {
     options.signal.throwIfAborted();
 
-    // When its last member has a new minor version, etcd converts its data, and refuses the old one.
+    // When its last member has a new minor version, etcd converts its data, and refuses the old
+    // one.
     const { version = "" } = getDistribution(cluster.spec).findBinary("etcd", pod.node) ?? {};
     const isIrreversible = pod === lastEtcd && getMinor(version) !== getMinor(release.etcdVersion);
     if (isIrreversible) options.permit.require({ kind: "etcd-data" });

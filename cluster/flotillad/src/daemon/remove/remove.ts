@@ -132,7 +132,9 @@ function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined 
 /** The fields of a spec that say where a cluster's containers are. */
 type RuntimeSpec = Pick<ClusterSpec, "runtime" | "dockerEndpoint">;
 
-/** Finds the Docker engine in a state file that is otherwise unusable, as one of another format is. */
+/**
+ * Finds the Docker engine in a state file that is otherwise unusable, as one of another format is.
+ */
 function salvageRuntime(layout: Layout, log: Logger): RuntimeSpec | undefined {
   try {
     const { runtime, dockerEndpoint } = JSON.parse(readFileSync(layout.clusterFile, "utf8")).spec;

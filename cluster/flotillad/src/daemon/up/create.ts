@@ -48,7 +48,10 @@ interface CreateOptions {
   steps: Steps;
 }
 
-/** Chooses the spec of a new cluster, checks that this host can run it, and records what the host offers. */
+/**
+ * Chooses the spec of a new cluster, checks that this host can run it, and records what the host
+ * offers.
+ */
 export async function createSpec(
   layout: Layout,
   deps: UpDeps,
@@ -107,7 +110,9 @@ function chooseSpec(layout: Layout, deps: UpDeps, { requested, rangeClaims }: Cr
   );
 }
 
-/** Installs upstream's binaries if they are requested, and lets the components check their flags. */
+/**
+ * Installs upstream's binaries if they are requested, and lets the components check their flags.
+ */
 async function chooseDistribution(
   layout: Layout,
   deps: UpDeps,

@@ -38,7 +38,9 @@ export interface Tree {
 }
 
 export interface PackResult {
-  /** What an archive can't have: device files, the host's extended attributes, and some symlinks. */
+  /**
+   * What an archive can't have: device files, the host's extended attributes, and some symlinks.
+   */
   omitted: string[];
 }
 
