@@ -37,8 +37,8 @@ export class Lanes {
   }
 
   /**
-   * Resolves to a result for each scenario, in the same order. The main lane's copy isn't removed
-   * until `close` is called.
+   * Resolves to a result for each scenario, in the same order. Afterward, the main lane's copy
+   * still exists, and `close` removes it.
    * @throws Error if interrupted
    */
   async runAll(scenarios: readonly Scenario[]): Promise<ScenarioResult[]> {
