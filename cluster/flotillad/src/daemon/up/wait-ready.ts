@@ -1,7 +1,7 @@
 import { Deployments, isNotFound, Nodes } from "@flotilla/api";
 import { type Clock, shellQuote } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ClusterSpec, Install, NodeSpec } from "@flotilla/cluster-spec";
+import type { ClusterSpec, NodeSpec } from "@flotilla/cluster-spec";
 import {
   awaitsInit,
   DNS_DOMAIN,
@@ -53,7 +53,7 @@ export interface ReadyOptions extends Startup {
 /** Completes startup, and waits until the cluster is usable. All steps share one deadline. */
 export async function waitUntilReady(
   cluster: Cluster,
-  { clock, install }: { clock: Clock; install: Install },
+  { clock }: { clock: Clock },
   { steps, timeoutMs, signal, removeNodes }: ReadyOptions,
 ): Promise<void> {
   const checkAbort = abortCheck(cluster, signal);
@@ -80,7 +80,7 @@ export async function waitUntilReady(
     retryUnavailable(clock, deadlineMs, () => readProxyMode(client), checkAbort);
   const modeBefore = await readMode();
   await uncordonRemainingNodes(wait, client);
-  await applyAddons(wait, client, install);
+  await applyAddons(wait, client);
   const hasNetwork = await waitForNodes(wait);
   await addRoleLabels(wait, client);
   if (modeBefore && modeBefore !== (await readMode())) {
@@ -141,7 +141,7 @@ async function uncordonRemainingNodes(wait: Wait, client: ApiClient): Promise<vo
   }
 }
 
-async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Promise<void> {
+async function applyAddons(wait: Wait, client: ApiClient): Promise<void> {
   const { cluster, spec, clock, steps, deadlineMs, checkAbort } = wait;
 
   const what = spec.federation
