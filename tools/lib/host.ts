@@ -1,7 +1,8 @@
 // Prepares the host for tests: installs system packages and starts a Docker engine.
 import { spawn, spawnSync } from "node:child_process";
 import { chmodSync, chownSync, existsSync, openSync, statSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
+import { waitFor } from "@flotilla/base";
+import { realClock } from "@flotilla/testing/real-clock.ts";
 import { installSystemPackages, isRoot, onPath } from "../../cli/bin/system-packages.mjs";
 import type { Log } from "./command.ts";
 
@@ -25,7 +26,7 @@ export const isDockerReachable = (): boolean =>
 
 /** How long dockerd may take to start or stop on a busy host. */
 const DOCKERD_TIMEOUT_MS = 180_000;
-const DOCKERD_POLL_INTERVAL_MS = 200;
+const DOCKERD_WAIT = { intervalMs: 200, timeoutMs: DOCKERD_TIMEOUT_MS };
 const DOCKERD_LOG = "/tmp/flotilla-dockerd.log";
 
 /** Stops what a function has started. */
@@ -51,14 +52,15 @@ export async function ensureDocker(log: Log): Promise<Stop | undefined> {
   // to start its own.
   const stop = async () => {
     child.kill("SIGTERM");
-    const deadline = Date.now() + DOCKERD_TIMEOUT_MS;
-    while (isRunning() && Date.now() < deadline) await sleep(DOCKERD_POLL_INTERVAL_MS);
+    await waitFor(realClock, DOCKERD_WAIT, () => !isRunning());
   };
-  const deadline = Date.now() + DOCKERD_TIMEOUT_MS;
-  while (isRunning() && Date.now() < deadline) {
-    if (isDockerReachable()) return stop;
-    await sleep(DOCKERD_POLL_INTERVAL_MS);
-  }
+  const hasSettled = await waitFor(
+    realClock,
+    DOCKERD_WAIT,
+    () => !isRunning() || isDockerReachable(),
+  );
+  if (hasSettled && isRunning()) return stop;
+
   const problem = isRunning() ? `did not respond within ${DOCKERD_TIMEOUT_MS / 1000} s` : "exited";
   await stop();
   throw new Error(`dockerd ${problem}; see ${DOCKERD_LOG}`);

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { sleep } from "@flotilla/base";
+import { waitFor } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Agent } from "./agent.ts";
@@ -20,8 +20,8 @@ export async function createNodeAgent(deps: AgentDeps, socket: string): Promise<
   // The directory is in the cluster's state, which only flotillad may create.
   if (!existsSync(dirname(socket))) {
     log.info("waiting for flotillad", { directory: dirname(socket) });
+    await waitFor(clock, { intervalMs: DIRECTORY_POLL_MS }, () => existsSync(dirname(socket)));
   }
-  while (!existsSync(dirname(socket))) await sleep(clock, DIRECTORY_POLL_MS);
   if (await acceptsConnections(socket)) {
     throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
   }

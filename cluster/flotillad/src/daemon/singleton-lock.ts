@@ -1,5 +1,5 @@
 import { createServer, type Server } from "node:net";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 
 const RETRY_MS = 50;
@@ -20,11 +20,12 @@ export async function acquireSingletonLock(
   controlSocket: string,
   clock: Clock,
 ): Promise<boolean> {
-  for (;;) {
-    if (await tryLock(name)) return true;
-    if (await acceptsConnections(controlSocket)) return false;
-    await sleep(clock, RETRY_MS);
-  }
+  const holder = await waitFor(clock, { intervalMs: RETRY_MS }, async () => {
+    if (await tryLock(name)) return "this process";
+    if (await acceptsConnections(controlSocket)) return "another flotillad";
+    return undefined;
+  });
+  return holder === "this process";
 }
 
 /**

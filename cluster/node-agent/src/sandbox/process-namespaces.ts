@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import { run } from "@flotilla/process/command.ts";
 import { commandLine, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
@@ -63,7 +63,8 @@ export class ProcessNamespaces {
     // It must have loaded its libraries before its root changes.
     const isSleeping = ({ pid }: ProcessId) =>
       commandLine(pid).startsWith("sleep\0") && readStat(pid)?.state === "S";
-    while (init && isAlive(init) && !isSleeping(init)) await sleep(clock, POLL_INTERVAL_MS);
+    const hasSettled = () => !init || !isAlive(init) || isSleeping(init);
+    await waitFor(clock, { intervalMs: POLL_INTERVAL_MS }, hasSettled);
     if (!init || !isAlive(init)) throw new Error(`could not create the namespaces of ${node}`);
 
     try {

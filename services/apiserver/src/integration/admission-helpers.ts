@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { waitFor } from "@flotilla/base";
+import { realClock } from "@flotilla/testing/real-clock.ts";
 import type { Caller } from "./caller.ts";
 
 /** Generous, because a loaded host can be very slow. */
@@ -9,17 +11,18 @@ export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
 /**
  * Polls until the response matches, since admission picks up a new configuration asynchronously.
+ * After the timeout it returns the last response, so that the caller's assertion shows it.
  */
-export async function eventually<T>(
+export async function pollUntil<T>(
   poll: () => Promise<T>,
   isExpected: (reply: T) => boolean,
 ): Promise<T> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  for (;;) {
-    const reply = await poll();
-    if (isExpected(reply) || performance.now() > deadlineMs) return reply;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  let reply: T | undefined;
+  await waitFor(realClock, { intervalMs: 50, timeoutMs: TIMEOUT_MS }, async () => {
+    reply = await poll();
+    return isExpected(reply);
+  });
+  return reply as T; // waitFor checks at least once
 }
 
 /** Creates a namespace in which pods can run. Returns its path. */

@@ -4,8 +4,8 @@ import {
   CONFIGURATIONS,
   configMap,
   createNamespace,
-  eventually,
   only,
+  pollUntil,
 } from "./admission-helpers.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
@@ -74,7 +74,7 @@ describe("admission webhooks of a running server", () => {
       clientConfig: hooks.clientConfig(harness, "/check"),
       ...only("hooked"),
     });
-    const created = await eventually(
+    const created = await pollUntil(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json, headers }) =>
         json.metadata?.labels?.seen === "yes" && headers["warning"] !== undefined,
@@ -130,7 +130,7 @@ describe("admission webhooks of a running server", () => {
       timeoutSeconds: 20,
       ...only("broken"),
     });
-    const failed = await eventually(
+    const failed = await pollUntil(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ status }) => status === 500,
     );
@@ -151,7 +151,7 @@ describe("admission webhooks of a running server", () => {
       ...only("broken"),
     };
     await configure("Validating", "slow", slow);
-    const late = await eventually(
+    const late = await pollUntil(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ status }) => status === 500,
     );
@@ -168,7 +168,7 @@ describe("admission webhooks of a running server", () => {
       ...only("broken"),
     });
     const failedOpen = /fail_open_count\{name="open.example.com",type="validating"\} [1-9]/;
-    await eventually(
+    await pollUntil(
       async () => {
         assert.equal(
           (await admin.post(`${path}/configmaps?dryRun=All`, configMap("c"))).status,
@@ -198,7 +198,7 @@ describe("admission webhooks of a running server", () => {
       ],
       ...only("conditioned"),
     });
-    const refused = await eventually(
+    const refused = await pollUntil(
       () => admin.post(`${path}/configmaps`, configMap("c", { data: { mark: "x" } })),
       ({ status }) => status !== 201 && status !== 409,
     );
@@ -215,7 +215,7 @@ describe("admission webhooks of a running server", () => {
       sideEffects: "NoneOnDryRun",
     };
     await configure("Validating", "effects", { ...effects, ...only("conditioned") });
-    const dry = await eventually(
+    const dry = await pollUntil(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("e")),
       ({ status }) => status !== 201,
     );
@@ -250,7 +250,7 @@ describe("admission webhooks of a running server", () => {
       hook("b.example.com", "/add"),
     );
 
-    const created = await eventually(
+    const created = await pollUntil(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json }) => json.data?.added !== undefined,
     );
@@ -299,7 +299,7 @@ describe("admission webhooks of a running server", () => {
       ...only("scaled"),
     });
 
-    const scaled = await eventually(
+    const scaled = await pollUntil(
       () => admin.merge(`${deployments}/d/scale`, { spec: { replicas: 9 } }),
       ({ json }) => json.spec?.replicas === 5 && hooks.received.some(({ path }) => path === "/odd"),
     );

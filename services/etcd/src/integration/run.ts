@@ -1,9 +1,9 @@
-import { randomInt, seededRandom } from "@flotilla/base";
+import { randomInt, seededRandom, waitFor } from "@flotilla/base";
 import { EtcdWatcher, execute, validateHistory } from "@flotilla/checkers";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster } from "../testing/processes.ts";
-import { hasExited, Nemesis, pause } from "./nemesis.ts";
+import { hasExited, Nemesis } from "./nemesis.ts";
 import { Recorder } from "./recorder.ts";
 import { PREFIX, Workload, within } from "./workload.ts";
 
@@ -39,6 +39,7 @@ export interface HistoryOutcome {
 const FLAGS = ["--experimental-fault-injection", "--snapshot-count", "1500"];
 /** Long enough for a host that runs other tests concurrently. */
 const RECOVERY_TIMEOUT_MS = 90_000;
+const RECOVERY_WAIT = { intervalMs: 100, timeoutMs: RECOVERY_TIMEOUT_MS };
 
 /**
  * Runs a cluster of real members under load and injects the faults that the seed determines. Then
@@ -108,18 +109,17 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
 
 /** Makes one last recorded write. Its revision marks the end of the history. */
 async function finalWrite(clients: readonly EtcdClient[], recorder: Recorder): Promise<number> {
-  const until = performance.now() + RECOVERY_TIMEOUT_MS;
-  for (let n = 0; performance.now() < until; n++) {
-    const client = clients[n % clients.length]!;
-    const input = { kind: "put", key: `${PREFIX}end`, value: `end.${n}` } as const;
+  const written = await waitFor(realClock, RECOVERY_WAIT, async ({ attempt }) => {
+    const client = clients[attempt % clients.length]!;
+    const input = { kind: "put", key: `${PREFIX}end`, value: `end.${attempt}` } as const;
     const output = await recorder
       .operate("end", input, () => within(execute(client, input), 3000))
       .catch(() => undefined);
-    if (output) return output.revision!;
-    client.close();
-    await pause(100);
-  }
-  throw new Error("no write succeeds although all faults were cleared");
+    if (!output) client.close();
+    return output;
+  });
+  if (!written) throw new Error("no write succeeds although all faults were cleared");
+  return written.revision!;
 }
 
 /**
@@ -127,15 +127,14 @@ async function finalWrite(clients: readonly EtcdClient[], recorder: Recorder): P
  * difference if they never do.
  */
 async function sameState(clients: readonly EtcdClient[]): Promise<string[]> {
-  const until = performance.now() + RECOVERY_TIMEOUT_MS;
-  for (;;) {
-    const hashes = await Promise.all(
+  let hashes: (number | string)[] = [];
+  const areEqual = await waitFor(realClock, RECOVERY_WAIT, async () => {
+    hashes = await Promise.all(
       clients.map((c) => within(c.hash(), 3000).catch((e: Error) => e.message)),
     );
-    if (new Set(hashes).size === 1 && typeof hashes[0] === "number") return [];
-    if (performance.now() > until) return [`the members' hashes differ: ${hashes.join(", ")}`];
-    await pause(100);
-  }
+    return new Set(hashes).size === 1 && typeof hashes[0] === "number";
+  });
+  return areEqual ? [] : [`the members' hashes differ: ${hashes.join(", ")}`];
 }
 
 function validate(

@@ -3,9 +3,13 @@
  * it measures.
  */
 
+import { waitFor } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { MemberClient } from "@flotilla/checkers";
 import { Writer } from "@flotilla/rpc/transport";
+import { realClock } from "@flotilla/testing/real-clock.ts";
+
+const POLL_INTERVAL_MS = 10;
 
 export class EtcdClient extends MemberClient {
   /** @throws Error if the member is unreachable or returns an error */
@@ -82,12 +86,14 @@ export async function waitForLeader(
   clients: readonly EtcdClient[],
   timeoutMs = 180_000,
 ): Promise<number> {
-  const until = performance.now() + timeoutMs;
-  for (;;) {
-    for (const [i, c] of clients.entries()) if (await c.leads().catch(() => false)) return i;
-    if (performance.now() > until) throw new Error("no leader");
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  const leader = await waitFor(realClock, { intervalMs: POLL_INTERVAL_MS, timeoutMs }, async () => {
+    for (const [index, client] of clients.entries()) {
+      if (await client.leads().catch(() => false)) return index;
+    }
+    return undefined;
+  });
+  if (leader === undefined) throw new Error("no leader");
+  return leader;
 }
 
 /**
@@ -100,12 +106,12 @@ export async function waitForEachMember(
   clients: readonly EtcdClient[],
   timeoutMs = 180_000,
 ): Promise<number> {
-  const until = performance.now() + timeoutMs;
-  for (const c of clients) {
-    while (!(await c.get("-").catch(() => undefined))) {
-      if (performance.now() > until) throw new Error(`${c.url} does not respond`);
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
+  const deadlineMs = realClock.monotonic() + timeoutMs;
+  const remainingMs = () => Math.max(0, deadlineMs - realClock.monotonic());
+  for (const client of clients) {
+    const options = { intervalMs: POLL_INTERVAL_MS, timeoutMs: remainingMs() };
+    const reply = await waitFor(realClock, options, () => client.get("-").catch(() => undefined));
+    if (!reply) throw new Error(`${client.url} does not respond`);
   }
-  return waitForLeader(clients, Math.max(0, until - performance.now()));
+  return waitForLeader(clients, remainingMs());
 }
