@@ -72,13 +72,13 @@ const FAULTS: readonly Fault[] = [
     name: "an etcd member is killed",
     perMinute: 2,
     inject: ({ simulator, members }) =>
-      simulator.pick(members).stop("killed", simulator.chance(0.3)),
+      simulator.pick(members).stop("killed", { losesPower: simulator.chance(0.3) }),
   },
   {
     name: "the etcd leader is killed",
     perMinute: 1,
     inject: ({ members }) =>
-      members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
+      members.find(({ node }) => node?.role === "leader")?.stop("killed as leader"),
   },
   {
     name: "a disk is slow",

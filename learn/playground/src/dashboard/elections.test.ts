@@ -53,7 +53,7 @@ async function startMembers(seed: number, fastFailover = false) {
       action: "kill",
       targets: [`process/${member.name}/etcd`],
     });
-    member.stop("killed", false);
+    member.stop("killed");
   };
 
   const lastElection = () => {

@@ -83,13 +83,13 @@ export function etcdComponent(
     },
     kill() {
       restartAtMs = simulator.nowMs + RESTART_DELAY_MS;
-      member.stop("killed", false);
+      member.stop("killed");
     },
     pause: () => member.pause(),
     resume: () => member.resume(),
     powerOff() {
       isOn = false;
-      member.stop("the node is off", true);
+      member.stop("the node is off", { losesPower: true });
     },
     powerOn() {
       isOn = true;

@@ -146,7 +146,9 @@ export class Administrator {
     victim.loseDisk();
     // The worst case: the member may start first, when no peer can tell it that it was already
     // bootstrapped.
-    if (simulator.chance(0.5)) for (const m of members) m.stop("power failure of all", true);
+    if (simulator.chance(0.5)) {
+      for (const m of members) m.stop("power failure of all", { losesPower: true });
+    }
 
     const request = rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish();
     for (let removed = false; !removed; ) {

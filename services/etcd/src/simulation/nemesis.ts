@@ -67,16 +67,20 @@ export class Nemesis {
     const pauseMs = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
 
     return [
-      { probability: 0.012, inject: (target) => target.stop("killed", false) },
-      { probability: 0.008, inject: (target) => target.stop("power failure", true) },
+      { probability: 0.012, inject: (target) => target.stop("killed") },
+      {
+        probability: 0.008,
+        inject: (target) => target.stop("power failure", { losesPower: true }),
+      },
       {
         probability: 0.006,
-        inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)),
+        inject: (_, leader) =>
+          leader?.stop("killed as leader", { losesPower: simulator.chance(0.5) }),
       },
       {
         probability: 0.003,
         inject() {
-          for (const m of members) m.stop("power failure of all", true);
+          for (const m of members) m.stop("power failure of all", { losesPower: true });
         },
       },
       {

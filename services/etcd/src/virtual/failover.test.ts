@@ -54,7 +54,7 @@ async function startCluster(seed: number, fastFailover = false, names = NAMES) {
 async function killLeader(seed: number, fastFailover: boolean) {
   const cluster = await startCluster(seed, fastFailover);
   const { simulator, elapsedMs, firstElectionMs } = cluster;
-  cluster.first.stop("killed", false);
+  cluster.first.stop("killed");
   const killedMs = simulator.nowMs;
   // By now the followers know that the connection is broken.
   await simulator.run(STEP_MS, () => {});
@@ -103,7 +103,7 @@ test("writes wait for the leader's slow disk, but not for a follower's", async (
 
 test("after a restart, even a sole member waits for the rest of its election timeout", async () => {
   const { simulator, first, leader, elapsedMs } = await startCluster(1, false, ["m1"]);
-  first.stop("killed", false);
+  first.stop("killed");
   first.start();
   await elapsedMs(simulator.nowMs, () => first.running);
 

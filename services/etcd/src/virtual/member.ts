@@ -136,10 +136,10 @@ export class SimMember {
       if (
         /EIO|ENOSPC|cannot fetch cluster info|has no member with the peer URLs/.test(error.message)
       ) {
-        return this.stop(`could not start: ${error.message}`, false);
+        return this.stop(`could not start: ${error.message}`);
       }
       if (this.hasLostDisk && /has already been bootstrapped/.test(error.message)) {
-        return this.stop(`refuses to start: ${error.message}`, false);
+        return this.stop(`refuses to start: ${error.message}`);
       }
       this.options.onViolation(`${this.name} does not start: ${error.stack}`);
     });
@@ -197,20 +197,20 @@ export class SimMember {
     turn();
   }
 
-  /** Kills the process. With `power` the whole node loses power. */
-  stop(why: string, power: boolean): void {
+  /** Kills the process. With `losesPower` the whole node loses power. */
+  stop(why: string, { losesPower = false } = {}): void {
     const { state } = this;
     if (state.kind === "down" || state.kind === "removed") return;
-    this.simulator.note(this.name, power ? `loses power: ${why}` : `exits: ${why}`);
+    this.simulator.note(this.name, losesPower ? `loses power: ${why}` : `exits: ${why}`);
     state.clock.stop();
     state.gate.end();
     this.state = { kind: "down" };
-    this.network.processExited(this.url, power);
+    this.network.processExited(this.url, losesPower);
     if (state.kind === "up") {
       state.transport.close();
       state.member.replica.stop();
     }
-    if (power) {
+    if (losesPower) {
       this.disk.powerFails();
     } else {
       this.disk.processExits();
@@ -220,14 +220,14 @@ export class SimMember {
 
   /** The node fails and returns with an empty disk. The member can't rejoin the cluster. */
   loseDisk(): void {
-    this.stop("its disk is lost", true);
+    this.stop("its disk is lost", { losesPower: true });
     this.disk.wipe();
     this.hasLostDisk = true;
   }
 
   /** Stops the member permanently, because it was removed from the cluster. */
   retire(): void {
-    this.stop("retired", false);
+    this.stop("retired");
     this.state = { kind: "removed" };
   }
 
@@ -236,7 +236,7 @@ export class SimMember {
     const alive = () =>
       (this.state.kind === "starting" || this.state.kind === "up") && this.state.clock === clock;
     const onDiskFailure = (error: Error) =>
-      alive() && this.stop(`its disk failed: ${error.message}`, false);
+      alive() && this.stop(`its disk failed: ${error.message}`);
 
     const start = await prepareStart(
       config,
@@ -259,7 +259,7 @@ export class SimMember {
     const exit = (reason: string, error?: Error) => {
       if (!alive()) return;
       if (error) return options.onViolation(`${this.name}: ${reason}: ${error.stack}`);
-      this.stop(reason, false);
+      this.stop(reason);
       this.state = { kind: "removed" };
     };
 

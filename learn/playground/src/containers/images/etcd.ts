@@ -69,7 +69,7 @@ const server: ContainerProgram = {
     const dir = process.path(flags["data-dir"] ?? "default.etcd");
     member.disk.load(dataIn(files.mkdirAll(dir), `/${name}`));
     process.onExit(() => {
-      member.stop("its container exited", false);
+      member.stop("its container exited");
       for (const [path, text] of Object.entries(member.disk.save())) {
         const target = `${dir}${path.slice(name.length + 1)}`;
         files.mkdirAll(target.slice(0, target.lastIndexOf("/")));
