@@ -77,7 +77,7 @@ async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<n
   const worker = async () => {
     for (const { namespace, name } of pending) {
       const call = { user: SYSTEM, warnings: [], annotations: {} };
-      await deleteObject(ctx, call, def, def.namespaced ? namespace : "", name, {}, false).catch(
+      await deleteObject(ctx, call, def, def.namespaced ? namespace : "", name, {}).catch(
         ignoreNotFound,
       );
     }

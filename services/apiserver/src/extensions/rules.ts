@@ -162,7 +162,7 @@ export function compileCheck(
   schema: Structural,
   rule: Rule,
   resource: boolean,
-  allowsDyn = false,
+  { allowsDyn = false } = {},
 ): Costed {
   const found = compileWithCost(
     rule.rule,
@@ -220,7 +220,7 @@ const returnsType = ({ type }: Program, expected: string): boolean => typeText(t
 export const usesOldSelf = ({ variables }: Program): boolean => variables.has("oldSelf");
 
 function compileRule(schema: Structural, rule: Rule, resource: boolean): CompiledRule {
-  const { program } = compileCheck(schema, rule, resource, true);
+  const { program } = compileCheck(schema, rule, resource, { allowsDyn: true });
   const message = messageProgram(schema, rule, resource);
   const fieldPath = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
   // Upstream puts a dot before the path even if it starts with the key of a map.

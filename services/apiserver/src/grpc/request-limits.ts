@@ -34,18 +34,18 @@ const MAX_TAG = 2 ** 32 - 1;
  */
 function checkFieldCount(bytes: Buffer): void {
   let left = MAX_FIELDS;
-  const count = (reader: Reader, isRequest: boolean) => {
+  const count = (reader: Reader, { isRequest }: { isRequest: boolean }) => {
     for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
       if (--left < 0) throw new WireError(`proto: the request has more than ${MAX_FIELDS} fields`);
       // The generated decoder drops the upper bits of a tag, so it would read other fields than
       // those that are counted here.
       if (tag > MAX_TAG) throw new WireError("proto: illegal tag");
       if (isRequest && tag === REF_TAG) {
-        count(reader.message(), false);
+        count(reader.message(), { isRequest: false });
       } else {
         reader.skip(tag);
       }
     }
   };
-  count(new Reader(bytes), true);
+  count(new Reader(bytes), { isRequest: true });
 }

@@ -40,7 +40,7 @@ export function writeWatch(
 
   const sink: WatchSink = {
     event: (type, entry) => push(type, entry.json),
-    bookmark(revision, initial) {
+    bookmark(revision, { initial }) {
       const annotations = initial ? { annotations: { "k8s.io/initial-events-end": "true" } } : {};
       push(
         "BOOKMARK",

@@ -152,10 +152,10 @@ export class HttpHandler {
           response,
           call,
           reply,
-          negotiate(request.headers.accept, hasProtobuf(reply)),
+          negotiate(request.headers.accept, { protobuf: hasProtobuf(reply) }),
         );
       default: {
-        const format = negotiate(request.headers.accept, hasProtobuf(reply));
+        const format = negotiate(request.headers.accept, { protobuf: hasProtobuf(reply) });
         const options = {
           format,
           includeObject: call.query.get("includeObject"),
@@ -209,7 +209,7 @@ export class HttpHandler {
       } else if (reply.type === "stream") {
         await reply.serve(await acceptWebSocket(request, socket, head, "bytes"));
       } else if (reply.type === "watch") {
-        const format = negotiate(request.headers.accept, false);
+        const format = negotiate(request.headers.accept, { protobuf: false });
         await this.watch(
           await acceptWebSocket(request, socket, head, "lines"),
           call,

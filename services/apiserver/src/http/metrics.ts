@@ -158,7 +158,7 @@ export class RequestMetrics {
     this.inflight[kind]++;
     return (code) => {
       this.inflight[kind]--;
-      const series = this.seriesOf(info, dryRun);
+      const series = this.seriesOf(info, { dryRun });
       series.count(code);
       const tookMs = this.clock.monotonic() - startedMs;
       series.duration.observe(tookMs / 1000);
@@ -176,11 +176,11 @@ export class RequestMetrics {
    * request has timed out (504).
    */
   terminated(info: RequestInfo, code: number): void {
-    this.seriesOf(info, false).countTermination(code);
+    this.seriesOf(info).countTermination(code);
   }
 
   private beginWatch(info: RequestInfo, call: MeasuredCall | undefined): (code: number) => void {
-    const watch = { info, series: this.seriesOf(info, false) };
+    const watch = { info, series: this.seriesOf(info) };
     watch.series.running++;
     if (!this.isServed(info)) this.unlabeledWatches.add(watch);
     return (code) => {
@@ -193,11 +193,11 @@ export class RequestMetrics {
 
   private relabel(watch: OpenWatch): void {
     watch.series.running--;
-    watch.series = this.seriesOf(watch.info, false);
+    watch.series = this.seriesOf(watch.info);
     watch.series.running++;
   }
 
-  private seriesOf(info: RequestInfo, dryRun: boolean): RequestSeries {
+  private seriesOf(info: RequestInfo, { dryRun = false } = {}): RequestSeries {
     const scope = getScope(info);
     const key = `${getVerbLabel(info)} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
     let found = this.series.get(key);

@@ -102,7 +102,7 @@ class ResponseSink implements WatchSink {
     }
   }
 
-  bookmark(revision: number, initial: boolean): void {
+  bookmark(revision: number, { initial }: { initial: boolean }): void {
     const metadata = {
       resourceVersion: String(revision),
       ...(initial ? { annotations: INITIAL_EVENTS_END } : {}),

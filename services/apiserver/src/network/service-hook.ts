@@ -40,19 +40,21 @@ export interface Reservations {
  */
 export function serviceHook(network: ServiceNetwork): StoreHook {
   /**
-   * Allocates without reserving anything. `isChecked` enforces the node port range, which dry runs
-   * skip.
+   * Allocates without reserving anything. `checksPortRange` enforces the node port range, which dry
+   * runs skip.
    */
-  const simulate = (isChecked: boolean) => (object: KubeObject, old: KubeObject | undefined) => {
-    const free = dryRunReservations(network);
-    const includes = (port: number) => !isChecked || network.ports.includes(port);
-    return allocate(
-      { ...free, ports: { ...free.ports, includes } },
-      object as Service,
-      old as Service | undefined,
-      [],
-    );
-  };
+  const simulate =
+    ({ checksPortRange }: { checksPortRange: boolean }) =>
+    (object: KubeObject, old: KubeObject | undefined) => {
+      const free = dryRunReservations(network);
+      const includes = (port: number) => !checksPortRange || network.ports.includes(port);
+      return allocate(
+        { ...free, ports: { ...free.ports, includes } },
+        object as Service,
+        old as Service | undefined,
+        [],
+      );
+    };
 
   return {
     async beforeWrite(object, old) {
@@ -70,8 +72,8 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
           ]
         : claims;
     },
-    beforeDryRun: simulate(false),
-    checkWrite: simulate(true),
+    beforeDryRun: simulate({ checksPortRange: false }),
+    checkWrite: simulate({ checksPortRange: true }),
     beforeRemove: (object) =>
       release(network, getOwnerKey(object), listAllocations(object), { addresses: [], ports: [] }),
   };

@@ -84,15 +84,14 @@ export async function dispatch(
 function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void {
   if (info.subresource !== "") {
     if (isMutating(info) && !isLongRunning({ info })) {
-      negotiate(accept, def.custom === undefined || info.subresource === "scale");
+      negotiate(accept, { protobuf: def.custom === undefined || info.subresource === "scale" });
     }
     return;
   }
-  const { as } = negotiate(
-    accept,
-    def.custom === undefined,
-    def.verbs.includes("get") || def.verbs.includes("list"),
-  );
+  const { as } = negotiate(accept, {
+    protobuf: def.custom === undefined,
+    transforms: def.verbs.includes("get") || def.verbs.includes("list"),
+  });
   const isList = info.verb === "list" || info.verb === "deletecollection";
   const notAcceptable = (requested: string, found: string, kind: string) =>
     apiError(

@@ -61,7 +61,7 @@ function redactEntry(entry: StoredObject, redact: Redact): StoredObject {
 
 const redactingSink = (sink: WatchSink, redact: Redact): WatchSink => ({
   event: (type, entry) => sink.event(type, redactEntry(entry, redact)),
-  bookmark: (revision, initial) => sink.bookmark(revision, initial),
+  bookmark: (revision, options) => sink.bookmark(revision, options),
   error: (status) => sink.error(status),
   flush: () => sink.flush(),
   end: () => sink.end(),

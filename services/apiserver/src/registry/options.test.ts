@@ -59,7 +59,7 @@ const options: [verb: string, query: string, applies: boolean, expected: string 
 ];
 for (const [verb, query, applies, expected] of options) {
   test(`${verb} ?${query}`, () => {
-    const message = actual(() => writeOptions(call(verb, query), applies));
+    const message = actual(() => writeOptions(call(verb, query), { apply: applies }));
     if (typeof expected === "string") {
       assert.equal(message, expected);
     } else {

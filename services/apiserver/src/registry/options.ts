@@ -39,7 +39,7 @@ export const invalidOptions = (kind: string, errors: FieldErrors): ApiError =>
  * @param apply whether the request is a server-side apply, which must name its field manager
  * @throws ApiError Invalid
  */
-export function writeOptions(call: Call, apply = false): WriteOptions {
+export function writeOptions(call: Call, { apply = false } = {}): WriteOptions {
   const { query, info } = call;
   const validation = query.get("fieldValidation") ?? "";
   const manager = query.get("fieldManager") ?? "";

@@ -4,7 +4,7 @@ import { negotiate } from "./negotiate.ts";
 
 const check = (accept: string | undefined, expected: string, protobuf = true) =>
   test(`Accept: ${accept}${protobuf ? "" : ", of a custom resource"}`, () => {
-    const { media, as, version } = negotiate(accept, protobuf);
+    const { media, as, version } = negotiate(accept, { protobuf });
     assert.equal(`${media} ${as} ${version}`, expected);
   });
 
@@ -30,13 +30,20 @@ check("application/vnd.kubernetes.protobuf", "protobuf object v1");
 check("application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1", "json metadata-list v1");
 check("application/yaml", "yaml object v1");
 test("no acceptable media type", () =>
-  assert.throws(() => negotiate("text/html", true), { message: /only the following media types/ }));
+  assert.throws(() => negotiate("text/html", { protobuf: true }), {
+    message: /only the following media types/,
+  }));
 test("only protobuf is accepted, but the object is a custom resource", () =>
-  assert.throws(() => negotiate("application/vnd.kubernetes.protobuf", false), {
+  assert.throws(() => negotiate("application/vnd.kubernetes.protobuf", { protobuf: false }), {
     message: "only the following media types are accepted: application/json, application/yaml",
   }));
 test("only a Table is accepted, but the object is a review", () => {
   const table = "application/json;as=Table;v=v1;g=meta.k8s.io";
-  assert.throws(() => negotiate(table, true, false), { message: /only the following media types/ });
-  assert.equal(negotiate(`${table},application/json`, true, false).as, "object");
+  assert.throws(() => negotiate(table, { protobuf: true, transforms: false }), {
+    message: /only the following media types/,
+  });
+  assert.equal(
+    negotiate(`${table},application/json`, { protobuf: true, transforms: false }).as,
+    "object",
+  );
 });

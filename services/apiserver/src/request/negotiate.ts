@@ -31,8 +31,7 @@ const TRANSFORMS = new Map<string | undefined, Format["as"]>([
  */
 export function negotiate(
   accept: string | undefined,
-  protobuf: boolean,
-  transforms = true,
+  { protobuf, transforms = true }: { protobuf: boolean; transforms?: boolean },
 ): Format {
   if (!accept || accept === "application/json" || accept === "*/*") return JSON_OBJECT;
   for (const entry of byPreference(accept)) {

@@ -25,7 +25,7 @@ export interface WatchSink {
    * Sends a bookmark with the revision that the watch has reached. `initial` means that all
    * existing objects have been sent (KEP-3157).
    */
-  bookmark(revision: number, initial: boolean): void;
+  bookmark(revision: number, options: { initial: boolean }): void;
   error(status: Status): void;
   /** Sends the buffered events. All events of one etcd revision are sent together. */
   flush(): void;

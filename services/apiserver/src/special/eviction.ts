@@ -92,7 +92,7 @@ export async function evictPod(
         namespace,
         name,
         { ...options, preconditions: marked },
-        dryRun,
+        { dryRun },
       );
       return { type: "object", code: 201, definition: undefined, object: SUCCESS };
     } catch (error) {

@@ -80,18 +80,18 @@ export class HtmlLinks extends Transform {
 
   override _transform(chunk: Buffer, _encoding: string, done: TransformCallback): void {
     this.waiting += chunk.toString("latin1");
-    done(null, this.rewritten(false));
+    done(null, this.rewritten({ all: false }));
   }
 
   override _flush(done: TransformCallback): void {
-    done(null, this.rewritten(true));
+    done(null, this.rewritten({ all: true }));
   }
 
   /**
    * Returns the text that can be flushed now, with its links rewritten.
    * @param all whether the page is complete
    */
-  private rewritten(all: boolean): Buffer {
+  private rewritten({ all }: { all: boolean }): Buffer {
     const text = this.waiting;
     let out = "";
     let at = 0;

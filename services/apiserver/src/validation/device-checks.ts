@@ -47,7 +47,7 @@ export function withDeviceChecks(
 
   const isAdminIn = (namespace = "") =>
     deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
-  const check = (object: KubeObject, errors: FieldErrors, isNew: boolean): void => {
+  const check = (object: KubeObject, errors: FieldErrors, { isNew }: { isNew: boolean }): void => {
     const { metadata, spec } = object as KubeObject & { spec?: object };
     // An update can't add admin access, because the requests of claims and templates are immutable.
     const isAdmin = () => !isNew || isAdminIn(metadata.namespace);
@@ -77,14 +77,14 @@ export function withDeviceChecks(
       ...strategy,
       validateCreate(object: KubeObject, errors: FieldErrors) {
         strategy.validateCreate?.(object, errors);
-        check(object, errors, true);
+        check(object, errors, { isNew: true });
       },
       validateUpdate(object: KubeObject, old: KubeObject, errors: FieldErrors, context) {
         // An unchanged spec isn't checked again, since an older version of the server may have
         // accepted it. A claim's spec is immutable.
         const isSame =
           definition.kind === "ResourceClaim" || jsonEqual(object["spec"], old["spec"]);
-        if (!isSame) check(object, errors, false);
+        if (!isSame) check(object, errors, { isNew: false });
         strategy.validateUpdate?.(object, old, errors, context);
       },
     } satisfies ResourceDefinition["strategy"],

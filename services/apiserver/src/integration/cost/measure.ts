@@ -132,7 +132,11 @@ async function serve(
   try {
     // The registry reads no other fields of a call.
     const reply = await dispatch(ctx, new Map(), call as unknown as Call);
-    const options = { format: negotiate(request.accept, false), includeObject: null, nowMs: 0 };
+    const options = {
+      format: negotiate(request.accept, { protobuf: false }),
+      includeObject: null,
+      nowMs: 0,
+    };
     if (reply.type === "object" || reply.type === "list") await render(reply, options);
     return { code: 200 };
   } catch (error) {

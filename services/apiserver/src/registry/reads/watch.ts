@@ -162,7 +162,9 @@ function startWatch(
 
   const bookmark = () => {
     // This server can be behind another one that has served the client before.
-    if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, ctx.store.revision), false);
+    if (plan.bookmarks && views.idle) {
+      sink.bookmark(Math.max(from, ctx.store.revision), { initial: false });
+    }
   };
   const flush = () => {
     if (!stopped) sink.flush();
@@ -202,7 +204,7 @@ function startWatch(
       views.add(findCandidates(cache, plan.filter), (present) => {
         if (stopped) return;
         for (const entry of present) if (plan.filter.matches(entry)) sink.event("ADDED", entry);
-        if (plan.bookmarks) sink.bookmark(from, true);
+        if (plan.bookmarks) sink.bookmark(from, { initial: true });
         sink.flush();
       });
     }

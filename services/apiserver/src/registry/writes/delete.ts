@@ -73,7 +73,7 @@ export async function remove(
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const { options, dryRun } = await deleteOptions(call, def);
   if (options[IGNORE_READ_ERROR]) return removeUnreadable(ctx, call, def);
-  const deletion = await deleteObject(ctx, call, def, namespace, name, options, dryRun);
+  const deletion = await deleteObject(ctx, call, def, namespace, name, options, { dryRun });
   // With 202 Accepted, the object stays until its dependents are deleted.
   const code = !deletion.removed && options.orphanDependents === false ? 202 : 200;
   if (!deletion.removed || RETURNS_OBJECT.has(def.resource)) {
@@ -175,7 +175,7 @@ export async function deleteObject(
   namespace: string,
   name: string,
   options: DeleteOptionsBody,
-  dryRun: boolean,
+  { dryRun = false } = {},
 ): Promise<Deletion> {
   const admit = (live: KubeObject) =>
     reserving((reservation) => {
@@ -263,7 +263,9 @@ export async function removeCollection(
   const worker = async () => {
     for (const entry of queue) {
       try {
-        await deleteObject(ctx, call, def, namespace, entry.object.metadata.name!, options, dryRun);
+        await deleteObject(ctx, call, def, namespace, entry.object.metadata.name!, options, {
+          dryRun,
+        });
       } catch (error) {
         if (!isNotFound(error)) throw error;
       }

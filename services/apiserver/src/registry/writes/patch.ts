@@ -38,7 +38,7 @@ export async function patch(
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const contentType = mediaType(call.contentType);
-  if (contentType === APPLY) return apply(ctx, call, def, writeOptions(call, true));
+  if (contentType === APPLY) return apply(ctx, call, def, writeOptions(call, { apply: true }));
   const type = parsePatchType(contentType, def);
   const options = writeOptions(call);
   const body = await call.body();

@@ -72,7 +72,7 @@ export async function scale(
   }
 
   const isApply = mediaType(call.contentType) === APPLY;
-  const options = writeOptions(call, isApply);
+  const options = writeOptions(call, { apply: isApply });
   const change = await readChange(ctx, call, def, options);
 
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object
