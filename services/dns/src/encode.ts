@@ -106,7 +106,7 @@ class Writer {
     this.bytes(data);
   }
 
-  name(name: string, compress = true): void {
+  name(name: string, { compress = true } = {}): void {
     let rest = name.replace(/\.$/, "");
     while (rest !== "") {
       const known = compress ? this.names.get(rest) : undefined;
@@ -151,7 +151,7 @@ class Writer {
         for (const value of [record.data.priority, record.data.weight, record.data.port]) {
           this.u16(value);
         }
-        this.name(record.data.target, false); // RFC 2782
+        this.name(record.data.target, { compress: false }); // RFC 2782
         break;
       case "SOA": {
         const { mname, rname, serial, refresh, retry, expire, minimum } = record.data;

@@ -84,10 +84,10 @@ export function encodeReply(query: Query, answer: Answer, limitBytes: number): B
     authorities: answer.authorities,
     additionals: answer.additionals,
   };
-  const full = encode(query, answer, parts, false);
+  const full = encode(query, answer, parts);
   if (full.length <= limitBytes) return full;
 
-  const bare = encode(query, answer, { ...parts, additionals: [] }, false);
+  const bare = encode(query, answer, { ...parts, additionals: [] });
   // A reply without additional records doesn't count as truncated.
   if (bare.length <= limitBytes) return bare;
   if (parts.answers.length === 0) return bare;
@@ -97,7 +97,7 @@ export function encodeReply(query: Query, answer: Answer, limitBytes: number): B
       query,
       answer,
       { answers: parts.answers.slice(0, count), authorities: [], additionals: [] },
-      true,
+      { truncated: true },
     );
 
   // A binary search, because a headless Service may have thousands of records.
@@ -148,7 +148,7 @@ function encode(
   query: Query,
   answer: Answer,
   parts: Pick<Answer, "answers" | "authorities" | "additionals">,
-  truncated: boolean,
+  { truncated = false } = {},
 ): Buffer {
   const flags =
     (answer.authoritative ? 1 << 10 : 0) |

@@ -150,7 +150,7 @@ interface Field {
 function splitFields(pieces: readonly Piece[]): Field[] {
   const fields: Field[] = [];
   let current: Field | undefined;
-  const add = (text: string, quoted: boolean) => {
+  const add = (text: string, { quoted }: { quoted: boolean }) => {
     if (!current) fields.push((current = { text: "", pattern: "", hasPattern: false }));
     current.text += text;
     current.pattern += quoted ? escaped(text) : text;
@@ -160,13 +160,13 @@ function splitFields(pieces: readonly Piece[]): Field[] {
     if (piece === "break") {
       current = undefined;
     } else if (!piece.splits) {
-      add(piece.text, piece.quoted);
+      add(piece.text, { quoted: piece.quoted });
     } else {
       for (const token of piece.text.match(/\s+|\S+/g) ?? []) {
         if (/\s/.test(token)) {
           current = undefined;
         } else {
-          add(token, false);
+          add(token, { quoted: false });
         }
       }
     }

@@ -109,13 +109,14 @@ export class BindingWriter {
       return this.annotate(claim, { [BIND_COMPLETED]: "yes" });
     }
     const annotations = { [BIND_COMPLETED]: "yes", [BOUND_BY_CONTROLLER]: "yes" };
-    return this.annotate({ ...claim, spec: { ...claim.spec, volumeName } }, annotations, true);
+    const named = { ...claim, spec: { ...claim.spec, volumeName } };
+    return this.annotate(named, annotations, { dirty: true });
   }
 
   private annotate(
     claim: PersistentVolumeClaim,
     desired: Record<string, string>,
-    dirty = false,
+    { dirty = false } = {},
   ): Promise<PersistentVolumeClaim> {
     const { annotations } = claim.metadata;
     if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value)) {

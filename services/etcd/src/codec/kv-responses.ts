@@ -31,7 +31,7 @@ export class HeaderWriter {
   }
 }
 
-export function writeKeyValue(w: Writer, v: Version, keyOnly: boolean): void {
+export function writeKeyValue(w: Writer, v: Version, keyOnly = false): void {
   w.latin1(0x0a, v.key).int(0x10, v.create).int(0x18, v.mod).int(0x20, v.version);
   if (!keyOnly) w.bytes(0x2a, v.bytes());
   w.id(0x30, v.lease);
@@ -41,7 +41,7 @@ export function writeKeyValue(w: Writer, v: Version, keyOnly: boolean): void {
 const NUMBERS_BYTES = 16;
 
 /** Returns about how long a KeyValue message is. */
-export const estimateKeyValueSize = (v: Version, keyOnly: boolean): number =>
+export const estimateKeyValueSize = (v: Version, keyOnly = false): number =>
   v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
 
 export function writeRange(w: Writer, r: RangeResult, keysOnly: boolean): void {
@@ -52,13 +52,13 @@ export function writeRange(w: Writer, r: RangeResult, keysOnly: boolean): void {
 }
 
 export function writePut(w: Writer, prev: Version | undefined): void {
-  if (prev) w.message(0x12, () => writeKeyValue(w, prev, false), estimateKeyValueSize(prev, false));
+  if (prev) w.message(0x12, () => writeKeyValue(w, prev), estimateKeyValueSize(prev));
 }
 
 export function writeDelete(w: Writer, deleted: number, prev: readonly Version[]): void {
   w.int(0x10, deleted);
   for (const v of prev) {
-    w.message(0x1a, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+    w.message(0x1a, () => writeKeyValue(w, v), estimateKeyValueSize(v));
   }
 }
 
@@ -93,10 +93,10 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
   if (isTombstone(v)) {
     w.int(0x08, 1).message(0x12, () => w.latin1(0x0a, v.key).int(0x18, v.mod));
   } else {
-    w.message(0x12, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+    w.message(0x12, () => writeKeyValue(w, v), estimateKeyValueSize(v));
   }
   const { prev } = v;
-  if (withPrev && prev && !isTombstone(prev)) w.message(0x1a, () => writeKeyValue(w, prev, false));
+  if (withPrev && prev && !isTombstone(prev)) w.message(0x1a, () => writeKeyValue(w, prev));
   return w.finish();
 }
 

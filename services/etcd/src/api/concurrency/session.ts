@@ -64,17 +64,19 @@ export class Session {
 
   /** Reads the current version of one key. */
   async get(key: Bytes): Promise<Version | undefined> {
-    return (await this.range({ key, end: undefined }, 0, false))[0];
+    return (await this.range({ key, end: undefined }, 0))[0];
   }
 
   /** Returns the key with this prefix that was created first. */
   async oldest(prefix: Bytes): Promise<Version | undefined> {
-    return (await this.range({ key: prefix, end: getRangeEnd(prefix) }, 0, false))[0];
+    return (await this.range({ key: prefix, end: getRangeEnd(prefix) }, 0))[0];
   }
 
   async newestUpTo(prefix: Bytes, maxCreateRevision: number): Promise<Version | undefined> {
     return (
-      await this.range({ key: prefix, end: getRangeEnd(prefix) }, maxCreateRevision, true)
+      await this.range({ key: prefix, end: getRangeEnd(prefix) }, maxCreateRevision, {
+        descending: true,
+      })
     )[0];
   }
 
@@ -116,7 +118,7 @@ export class Session {
   private async range(
     keys: { key: Bytes; end: Bytes | undefined },
     maxCreateRevision: number,
-    descending: boolean,
+    { descending = false } = {},
   ): Promise<Version[]> {
     await linearizable(this.c);
     const { store, auth } = this.c.replica.stateMachine;
