@@ -27,7 +27,7 @@ export { lockRoutes } from "./drill-lock.ts";
 export { type ApiServer, apiServerOver } from "./editor/api-server.ts";
 export { listedKinds, typeNamed } from "./editor/kinds.ts";
 export { editorRoutes } from "./editor/routes.ts";
-export { formatKind } from "./kind-of.ts";
+export { formatKind } from "./format-kind.ts";
 export { Observer } from "./observer.ts";
 export { RaftTraces } from "./raft-traces.ts";
 export { recordingRoutes } from "./recording-routes.ts";

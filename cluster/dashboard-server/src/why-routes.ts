@@ -3,8 +3,8 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import type { Explanation } from "@flotilla/recording";
 import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
+import { formatKind } from "./format-kind.ts";
 import type { RouteHandler } from "./http/handler.ts";
-import { formatKind } from "./kind-of.ts";
 
 /**
  * Explains an object or diagnoses the cluster. It runs `flotilla why`, so that the dashboard and

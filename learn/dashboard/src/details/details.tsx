@@ -13,16 +13,16 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import type { Panel, Selected } from "../state/dashboard.ts";
 import { getDisplayName, splitKey } from "../text/names.ts";
 import { Why } from "../why/why.tsx";
+import { CollapsibleText } from "./collapsible-text.tsx";
 import { Compared } from "./compared.tsx";
 import { Events } from "./events.tsx";
 import { buildFacts } from "./facts.ts";
 import { Links } from "./links.tsx";
-import { findObjectRef } from "./object-of.ts";
+import { findObjectRef } from "./object-ref.ts";
 import { ObjectText } from "./object-text.tsx";
 import { Overview } from "./overview.tsx";
 import { PodList } from "./pod-list.tsx";
 import { SelectedEvent } from "./selected-event.tsx";
-import { TextOf } from "./text-of.tsx";
 
 const WITH_LOGS: string[] = ["process", "member", "pod"];
 
@@ -93,7 +93,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
       {object && <Why of={object} />}
       {key && <ObjectText of={key} />}
       {key && WITH_LOGS.includes(getEntryType(key)) && (
-        <TextOf
+        <CollapsibleText
           title={details.logs}
           of={key}
           load={() => dashboard.requests.logs(logKey(key))}

@@ -1,7 +1,7 @@
 import { getEntryType, type Key } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { findObjectRef } from "./object-of.ts";
-import { TextOf } from "./text-of.tsx";
+import { CollapsibleText } from "./collapsible-text.tsx";
+import { findObjectRef } from "./object-ref.ts";
 
 /** The selection's Kubernetes object at the displayed time. Editable in the live view. */
 export function ObjectText({ of }: { of: Key }) {
@@ -31,7 +31,7 @@ export function ObjectText({ of }: { of: Key }) {
 
   return (
     <>
-      <TextOf
+      <CollapsibleText
         title={details.object}
         of={`${of} ${selectedTime}`}
         load={load}
@@ -40,7 +40,7 @@ export function ObjectText({ of }: { of: Key }) {
         {selectedTime !== undefined && (
           <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>
         )}
-      </TextOf>
+      </CollapsibleText>
       {selectedTime === undefined && (
         <button type="button" class="shell" onClick={edit}>
           {details.edit}

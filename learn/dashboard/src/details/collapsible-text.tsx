@@ -12,7 +12,7 @@ interface TextProps {
 }
 
 /** A collapsible text that is loaded when expanded. */
-export const TextOf = ({ none, ...props }: TextProps) => (
+export const CollapsibleText = ({ none, ...props }: TextProps) => (
   <Loaded
     {...props}
     show={(text) => (
