@@ -49,7 +49,7 @@ class Herd {
 
   constructor(cluster: TestCluster) {
     this.cluster = cluster;
-    this.api = new ApiAccess(cluster.kubeconfig);
+    this.api = new ApiAccess(cluster.superAdminKubeconfig);
   }
 
   async oneByOne(count: number): Promise<number> {

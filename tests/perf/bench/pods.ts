@@ -65,7 +65,7 @@ async function rawDocker(count: number): Promise<number> {
  * ms.
  */
 async function pods(cluster: TestCluster, count: number, runtimeClass: string): Promise<number> {
-  const api = new ApiAccess(cluster.kubeconfig);
+  const api = new ApiAccess(cluster.superAdminKubeconfig);
   await api.call("GET", PODS);
   const took = await timedSeconds(async () => {
     for (let i = 0; i < count; i++) await api.call("POST", PODS, pod(`bench-${i}`, runtimeClass));

@@ -64,8 +64,8 @@ async function measure(nodes: number, pods: number, flags: string[]) {
  * Waits until the controllers have written each new node twice: to remove its taint, and to
  * annotate it with a TTL.
  */
-async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
-  const api = new ApiAccess(kubeconfig, { timeoutMs: 60_000 });
+async function untilSettled(cluster: TestCluster): Promise<void> {
+  const api = new ApiAccess(cluster.superAdminKubeconfig, { timeoutMs: 60_000 });
   const isSettled = ({ metadata, spec }: Node) =>
     metadata.annotations?.["node.alpha.kubernetes.io/ttl"] !== undefined &&
     !spec?.taints?.some(({ key }) => key.endsWith("/not-ready"));
