@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 
 const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = {
   darwin: ["open"],
@@ -6,17 +7,26 @@ const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = {
 };
 
 /**
+ * Opens a URL or a file in the user's browser.
+ * @throws Error if the program that opens it can't be started
+ */
+export async function startBrowser(target: string): Promise<void> {
+  const [executable, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
+  const child = spawn(executable!, [...args, target], { detached: true, stdio: "ignore" });
+  await once(child, "spawn").catch((cause) => {
+    throw new Error(`${executable} is not installed; open this file yourself: ${target}`, {
+      cause,
+    });
+  });
+  child.unref();
+}
+
+/**
  * Opens a URL in the user's browser. Does nothing if there is none, since the URL was already
  * printed.
  */
-export function openBrowser(url: string): Promise<void> {
-  return new Promise((resolve) => {
-    const [executable, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
-    const child = spawn(executable!, [...args, url], { detached: true, stdio: "ignore" });
-    child.on("error", () => resolve());
-    child.on("spawn", () => {
-      child.unref();
-      resolve();
-    });
+export async function openBrowser(url: string): Promise<void> {
+  await startBrowser(url).catch(() => {
+    // The user can open the printed URL.
   });
 }

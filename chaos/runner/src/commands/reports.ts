@@ -1,11 +1,10 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { rfc3339 } from "@flotilla/base";
 import type { Context } from "@flotilla/cluster-client/context.ts";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
 import { getReportDirectory } from "@flotilla/cluster-client/experiment-paths.ts";
+import { startBrowser } from "@flotilla/cluster-client/open-browser.ts";
 import { type CommonOptions, readSettings } from "@flotilla/cluster-client/settings.ts";
 import { compare } from "../report/compare.ts";
 import { comparePage } from "../report/compare-page.ts";
@@ -62,12 +61,5 @@ export async function showReports(
     print(experiment ? `No report of ${experiment}.\n` : listReports(reports));
   }
 
-  if (!open || !newest) return;
-  const browser = spawn("xdg-open", [newest.page], { stdio: "ignore", detached: true });
-  browser.unref();
-  await once(browser, "spawn").catch((cause) => {
-    throw new Error(`xdg-open is not installed; open this file yourself: ${newest.page}`, {
-      cause,
-    });
-  });
+  if (open && newest) await startBrowser(newest.page);
 }
