@@ -121,7 +121,7 @@ export class Lanes {
   ): Promise<void> {
     const { clock, signal } = this.deps;
     const startMs = clock.monotonic();
-    const run = async (copy: Copy) => {
+    const runOnCopy = async (copy: Copy) => {
       const result = await this.deps.run(scenario, copy);
       const [run] = result.outcome?.runs ?? [];
       // After a power failure, conntrack has stale entries for the copy's addresses.
@@ -141,7 +141,7 @@ export class Lanes {
       };
     };
 
-    const found = await this.pool.acquire(lane).then(run, skip);
+    const found = await this.pool.acquire(lane).then(runOnCopy, skip);
     signal.throwIfAborted();
     const result = { ...found, wasAlone: alone, durationMs: clock.monotonic() - startMs };
     this.results.set(scenario, result);

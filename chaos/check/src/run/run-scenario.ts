@@ -170,17 +170,21 @@ export async function runScenario(
 
   // CPU starvation can cause timeouts and lost events. If the host was busy or events were lost,
   // only the causes with specific evidence count.
-  const excuse = run.load.isBusy
-    ? `the host was busy: ${loadText(run.load)}`
-    : recorder.hasOverflowed(evidence.startMs) && "a node has lost events of connections";
-  const certain = causes.filter(
-    ({ name }) => !excuse || !["unknown", "operation-blocked"].includes(name),
-  );
+  let disturbance: string | undefined;
+  if (run.load.isBusy) {
+    disturbance = `the host was busy: ${loadText(run.load)}`;
+  } else if (recorder.hasOverflowed(evidence.startMs)) {
+    disturbance = "a node has lost events of connections";
+  }
+  const certain = disturbance
+    ? causes.filter(({ name }) => !["unknown", "operation-blocked"].includes(name))
+    : causes;
   if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted)) {
     return { ...result, causes: certain, verdict: "failed" };
   }
 
-  const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run, causes);
+  const hasUncertainCauses = certain.length < causes.length;
+  const doubt = hasUncertainCauses ? disturbance : findDoubt(scenario, run, causes);
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
 
   const isIdle = !run.impacts.some(({ tookEffect }) => tookEffect);
