@@ -86,7 +86,7 @@ async function upWithConsent(
 ): Promise<void> {
   const settings = readSettings(options, context.hostEnv);
   try {
-    await createOrUpdate(context, options, clusterFile);
+    await createOrUpdate(context, settings, options, clusterFile);
   } catch (error) {
     const isNew = !clusterExists(settings);
     if (isNew && error instanceof ControlError) await removeUnusedBuild(settings);
@@ -103,6 +103,7 @@ async function upWithConsent(
 
 async function createOrUpdate(
   context: Context,
+  target: Settings,
   options: UpOptions,
   clusterFile: ConfigFile | undefined,
 ): Promise<void> {
@@ -112,20 +113,15 @@ async function createOrUpdate(
     );
   }
 
-  const { name } = readSettings(options, context.hostEnv);
+  const { name } = target;
   const cluster = buildClusterRequest(context, { ...options, name }, clusterFile);
   const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
-  if (
-    composeCluster &&
-    name !== composeCluster &&
-    !clusterExists(readSettings(options, context.hostEnv))
-  ) {
+  if (composeCluster && name !== composeCluster && !clusterExists(target)) {
     throw new UsageError(
       `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${name}.env (see docs/guides/docker.md): docker compose -p ${name} --env-file ${name}.env up --wait`,
     );
   }
 
-  const target = readSettings(options, context.hostEnv);
   context.selected.flags = target.selectionFlags;
   requireClusterFormat(target, context.hostEnv);
 
@@ -136,6 +132,7 @@ async function createOrUpdate(
     noteOtherBuild(context, target);
   }
 
+  // This reads the settings again, since they depend on which clusters still exist.
   await withControl(
     context,
     options,
@@ -151,7 +148,7 @@ async function createOrUpdate(
             display(context),
           )
         : control.callWithProgress(ControlService.up, request, display(context));
-      const failure = await call.catch((error) => error);
+      const failure: Error | undefined = await call.catch((error) => error);
       if (failure instanceof ConsentError || (failure && !clusterExists(settings))) throw failure;
 
       // The kubeconfig is also written if some nodes did not become ready in time, because the user
