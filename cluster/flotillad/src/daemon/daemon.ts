@@ -45,6 +45,7 @@ import {
   exportSavedCluster,
   exportSnapshot,
   importSnapshot,
+  isUndoName,
   listExpired,
   RETENTION_RULE,
   Restore,
@@ -93,6 +94,11 @@ interface CommandRequest {
   timeoutMs: number;
   /** Whether the user has agreed to lose what the command erases. */
   discard?: boolean | undefined;
+}
+
+interface CommandOptions extends CommandRequest {
+  /** Whether the command restores an undo snapshot. */
+  isUndoing?: boolean;
 }
 
 interface UpOptions extends Call, CommandRequest {
@@ -491,8 +497,9 @@ export class Daemon {
   restoreSnapshot(request: RestoreSnapshotRequest, call: Call): Promise<void> {
     const { name, inPlace, namespace } = request;
     const title = `snapshot restore ${name}${namespace && ` -n ${namespace}`}`;
+    const options = { ...request, isUndoing: isUndoName(name) };
 
-    return this.runCommand(title, request, call, async (command) => {
+    return this.runCommand(title, options, call, async (command) => {
       const context = this.context();
       const { cluster } = context;
       // A pending restore may be what fails, so this one replaces it.
@@ -597,7 +604,7 @@ export class Daemon {
    */
   private runCommand<T>(
     title: string,
-    { timeoutMs, discard = false }: CommandRequest,
+    { timeoutMs, discard = false, isUndoing = false }: CommandOptions,
     call: Call,
     run: (command: Command) => Promise<T>,
   ): Promise<T> {
@@ -610,7 +617,6 @@ export class Daemon {
       const result = await run({ ...startup, gate, canceled });
       // Old undo snapshots are only pruned after a success, and not when one of them was restored,
       // because the user may still be looking for the right one.
-      const isUndoing = title.startsWith("snapshot restore undo-");
       if (gate.snapshots.length > 0 && !isUndoing) await this.pruneUndoSnapshots(gate, steps);
       return result;
     });

@@ -15,6 +15,7 @@ export { saveSnapshot, snapshotProblem, whileFrozen } from "./save.ts";
 export { SnapshotStore } from "./store.ts";
 export {
   describeUndo,
+  isUndoName,
   listExpired,
   RETENTION_RULE,
   saveUndoSnapshot,

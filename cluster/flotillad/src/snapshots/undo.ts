@@ -23,6 +23,9 @@ const PODS = "var/lib/kubelet/pods";
 const KEPT_NEWEST = 5;
 const KEPT_DAYS = 7;
 
+/** Whether a snapshot is named like an undo snapshot. */
+export const isUndoName = (name: string): boolean => name.startsWith(PREFIX);
+
 /** Describes the rule of `listExpired` for users. */
 export const RETENTION_RULE = `Flotilla keeps the ${KEPT_NEWEST} newest undo snapshots of each command, and the first one of each of the last ${KEPT_DAYS} days that have any`;
 
@@ -113,7 +116,7 @@ export async function updateUndoSnapshot(
 export function listExpired(
   snapshots: readonly Pick<Snapshot, "name" | "createdMs" | "undoes">[],
 ): string[] {
-  const undos = snapshots.filter(({ name, undoes }) => undoes && name.startsWith(PREFIX));
+  const undos = snapshots.filter(({ name, undoes }) => undoes && isUndoName(name));
   const days = Map.groupBy(undos, ({ createdMs }) => rfc3339(createdMs).split("T")[0]);
   const commands = Map.groupBy(undos, ({ undoes = "" }) => undoes.split(" ")[0]);
 
