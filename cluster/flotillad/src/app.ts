@@ -128,7 +128,7 @@ export async function createFlotillad(
   if (config.hasContainerNodes && config.composeApiPort) moveApiPort(layout, config.composeApiPort);
   const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
-  const registries = { ...config, isInContainer: isInContainer(requested) };
+  const registries = { ...config, isInContainer: listensOnAllAddresses(requested) };
   const tools = {
     install,
     cniBinDir,
@@ -160,7 +160,9 @@ export async function createFlotillad(
   };
 }
 
-const isInContainer = ({ bindAddress }: FlotilladConfig): boolean => bindAddress === "0.0.0.0";
+/** Listening on all addresses is taken as the sign that flotillad runs in a container. */
+const listensOnAllAddresses = ({ bindAddress }: FlotilladConfig): boolean =>
+  bindAddress === "0.0.0.0";
 
 /**
  * Adapts the configuration to a temporary cluster. In a container, the environment variables hold
@@ -173,7 +175,7 @@ function forTemporaryCluster(config: FlotilladConfig): FlotilladConfig {
     ...config,
     bindAddress: "127.0.0.1",
     dashboardPort: TEMPORARY_DASHBOARD_PORT,
-    dashboardUrl: isInContainer(config) && config.dashboardPort ? forwardedUrl : "",
+    dashboardUrl: listensOnAllAddresses(config) && config.dashboardPort ? forwardedUrl : "",
     dashboardToken: "",
   };
 }

@@ -39,9 +39,9 @@ export interface ControllerContext extends LoopDeps {
  *   startDeploymentController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">)
  */
 export type Needs<
-  Port extends Exclude<keyof ControllerContext, keyof LoopDeps | "config">,
+  Dependency extends Exclude<keyof ControllerContext, keyof LoopDeps | "config">,
   Setting extends keyof ManagerConfig = never,
-> = LoopDeps & Pick<ControllerContext, Port> & { config: Pick<ManagerConfig, Setting> };
+> = LoopDeps & Pick<ControllerContext, Dependency> & { config: Pick<ManagerConfig, Setting> };
 
 export interface ControllerDefinition {
   /** Upstream's name, which `--controllers` accepts. */
