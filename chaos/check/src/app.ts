@@ -193,6 +193,8 @@ export async function checkOnCluster(
   const { clock } = deps;
   const connect = () => connectCluster(clock, access, {});
   const cluster = connect();
+  using cleanup = new DisposableStack();
+  cleanup.defer(() => cluster.close());
   const kinds = await createPrerequisites(prerequisites, cluster, deps);
   const objects = assignNamespaces(written, kinds, options.namespace ?? "default");
 
@@ -230,6 +232,5 @@ export async function checkOnCluster(
     throw new Error(`${errorMessage(error)}\n${blocked}`, { cause: error });
   } finally {
     unregister();
-    cluster.close();
   }
 }
