@@ -46,3 +46,10 @@ test("Docker's images are listed as pinned, so that the kubelet's image garbage 
   const [image] = await createImages({ docker } as never).list("");
   assert.equal(image!.pinned, true);
 });
+
+test("the status of an image says that it is pinned, as the list does", async () => {
+  const inspect = async () => ({ Id: "sha256:1", RepoTags: ["mine:1"], Size: 1 });
+  const context = { docker: { getImage: () => ({ inspect }) }, clock: new FakeClock() };
+  const image = await createImages(context as never).status("mine:1");
+  assert.equal(image!.pinned, true);
+});

@@ -160,6 +160,6 @@ function fromInspect(image: ImageInspectInfo): Image {
     uid: numeric ? { value: Number(user || "0") } : undefined,
     username: numeric ? "" : user,
     spec: undefined,
-    pinned: false,
+    pinned: true, // for the same reason as in fromList
   };
 }
