@@ -118,12 +118,14 @@ async function ensure(nat: Nat, chain: string, rule: string[]): Promise<void> {
 async function remove(nat: Nat, attachment: Attachment): Promise<void> {
   const chain = getChainName(attachment);
   // The first command fails if the pod had no host ports. The others are skipped then.
-  const hadRules = await nat("-D", HOST_PORTS, "-j", chain).then(
+  const hasChain = await nat("-F", chain).then(
     () => true,
     () => false,
   );
-  if (!hadRules) return;
-  await nat("-F", chain);
+  if (!hasChain) return;
+  // The error is ignored, because an ADD that failed halfway has left no jump to the chain. If the
+  // jump couldn't be deleted for another reason, the next command fails.
+  await nat("-D", HOST_PORTS, "-j", chain).catch(() => {});
   await nat("-X", chain);
 }
 
