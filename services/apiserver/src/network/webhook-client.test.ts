@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer } from "node:https";
 import { after, before, describe, test } from "node:test";
 import { promisify } from "node:util";
 import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { eventually } from "@flotilla/testing";
+import { eventually, FakeClock } from "@flotilla/testing";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { createClusterIpResolver } from "./service-resolver.ts";
 import { WebhookClient } from "./webhook-client.ts";
@@ -39,10 +40,12 @@ describe("the webhook client", () => {
     server.closeAllConnections();
     server.close();
   });
-  const post = (path: string, timeoutMs = 60_000, ca = caBundle) => {
+  const target = (path: string, ca = caBundle) => {
     const { port } = server.address() as { port: number };
-    return client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: ca }, {}, timeoutMs);
+    return { url: `https://127.0.0.1:${port}${path}`, caBundle: ca };
   };
+  const post = (path: string, timeoutMs = 60_000, ca = caBundle) =>
+    client.post(target(path, ca), {}, timeoutMs);
 
   test("valid and invalid responses", async () => {
     assert.deepEqual(await post("/"), { ok: true });
@@ -90,6 +93,28 @@ describe("the webhook client", () => {
     const before = requestCount;
     await assert.rejects(post("/close"), /EOF/);
     assert.ok(requestCount - before <= 2);
+  });
+
+  test("the retry only gets the rest of the timeout", async (t) => {
+    const clock = new FakeClock();
+    const timed = new WebhookClient(createClusterIpResolver(new MemoryStore()), clock);
+    t.after(() => timed.close());
+    await timed.post(target("/"), {}, 1000);
+
+    const outcome = timed.post(target("/never"), {}, 1000).catch((error) => error.message);
+    const [first] = await once(server, "request");
+    clock.advance(600);
+    first.socket.destroy();
+    await once(server, "request");
+    clock.advance(400);
+    // If the call is still running, this ends it with another error.
+    timed.close();
+    assert.match(String(await outcome), /context deadline exceeded/);
+  });
+
+  test("a call fails if its signal has already aborted", async () => {
+    const call = client.post(target("/"), {}, 60_000, AbortSignal.abort());
+    await assert.rejects(call, /context canceled/);
   });
 
   test("dropping the connections of unused webhooks doesn't interrupt running requests", async () => {

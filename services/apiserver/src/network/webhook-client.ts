@@ -52,7 +52,8 @@ interface Exchange {
   url: URL;
   address: Address;
   body: string;
-  timeoutMs: number;
+  /** The monotonic time at which the call fails. A retry doesn't extend it. */
+  deadlineMs: number;
   signal: AbortSignal | undefined;
   fail(kind: Failure, why: string): WebhookError;
 }
@@ -99,7 +100,7 @@ export class WebhookClient {
       url,
       address,
       body: JSON.stringify(body),
-      timeoutMs,
+      deadlineMs: this.clock.monotonic() + timeoutMs,
       signal,
       fail,
     });
@@ -122,8 +123,12 @@ export class WebhookClient {
     this.agents.clear();
   }
 
-  private exchange(exchange: Exchange, isRetry = false): Promise<{ status: number; text: string }> {
-    const { target, url, address, body, timeoutMs, signal, fail } = exchange;
+  private exchange(
+    exchange: Exchange,
+    { isRetry = false } = {},
+  ): Promise<{ status: number; text: string }> {
+    const { target, url, address, body, deadlineMs, signal, fail } = exchange;
+    if (signal?.aborted) return Promise.reject(fail("timeout", "context canceled"));
 
     return new Promise((resolve, reject) => {
       const request = httpsRequest({
@@ -164,7 +169,7 @@ export class WebhookClient {
 
       const timer = this.clock.setTimeout(
         () => stop(fail("timeout", "context deadline exceeded")),
-        timeoutMs,
+        Math.max(0, deadlineMs - this.clock.monotonic()),
       );
       signal?.addEventListener("abort", abort, { once: true });
 
@@ -174,7 +179,7 @@ export class WebhookClient {
         const stale = request.reusedSocket && error.code === "ECONNRESET" && !isRetry;
         finish(() =>
           stale
-            ? resolve(this.exchange(exchange, true))
+            ? resolve(this.exchange(exchange, { isRetry: true }))
             : reject(fail("connection", explain(error, address))),
         );
       });
