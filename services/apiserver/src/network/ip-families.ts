@@ -57,7 +57,7 @@ export const withIpFamilies =
         },
         validateUpdate(service: Service, old: Service, errors, context) {
           strategy.validateUpdate?.(service, old, errors, context);
-          if (!sameFamilies(service.spec ?? {}, old.spec ?? {})) check(service, old, errors);
+          check(service, old, errors);
         },
       },
     };
@@ -71,9 +71,10 @@ const familyFields = ({ type, clusterIPs, ipFamilies, ipFamilyPolicy }: Spec) =>
 ];
 
 /**
- * Fields that didn't change aren't checked, so that Services that an earlier version accepted can
- * still be updated. A headless Service that gets its first selector is checked, because it may only
- * have the cluster's families from then on.
+ * Whether a write leaves the IP families alone. The allocator sees every write, and must not reject
+ * such a one, for example of the status, after the cluster has lost a family. A headless Service
+ * that gets its first selector counts as changed, because it may then only have the cluster's
+ * families.
  */
 export const sameFamilies = (spec: Spec, before: Spec): boolean =>
   jsonEqual(familyFields(spec), familyFields(before)) &&
