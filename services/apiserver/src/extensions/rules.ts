@@ -45,8 +45,8 @@ interface CompiledRule {
 }
 
 /**
- * A rule that doesn't compile. New definitions with one are rejected, but an older version of the
- * server may have stored one.
+ * A rule that doesn't compile. New definitions with one are rejected. If a stored definition has
+ * one, it fails each validation with "rule compile error", as in upstream.
  */
 interface BrokenRule {
   error: unknown;

@@ -80,8 +80,8 @@ export function withDeviceChecks(
         check(object, errors, { isNew: true });
       },
       validateUpdate(object: KubeObject, old: KubeObject, errors: FieldErrors, context) {
-        // An unchanged spec isn't checked again, since an older version of the server may have
-        // accepted it. A claim's spec is immutable.
+        // An unchanged spec isn't checked again. Upstream is lenient here too: it compiles stored
+        // selectors in a more permissive environment. A claim's spec is immutable.
         const isSame =
           definition.kind === "ResourceClaim" || jsonEqual(object["spec"], old["spec"]);
         if (!isSame) check(object, errors, { isNew: false });

@@ -66,8 +66,8 @@ export function withExpressionChecks(definition: ResourceDefinition): ResourceDe
       },
       validateUpdate(object: KubeObject, old: KubeObject, errors: FieldErrors, context) {
         strategy.validateUpdate?.(object, old, errors, context);
-        // Unchanged expressions aren't checked again, since an older version of the server may have
-        // accepted them.
+        // An unchanged spec isn't checked again. Upstream is lenient here too: it skips unchanged
+        // match conditions, and compiles other stored expressions in a more permissive environment.
         const same =
           JSON.stringify(object["spec"] ?? object["webhooks"]) ===
           JSON.stringify(old["spec"] ?? old["webhooks"]);
