@@ -252,4 +252,4 @@ function shuffled<T>(list: readonly T[], random: Random): T[] {
   return out;
 }
 
-export const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
