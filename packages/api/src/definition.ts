@@ -130,7 +130,7 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
   /** Whether a PUT creates an object that doesn't exist (default false). */
   readonly allowCreateOnUpdate?: boolean;
   /** Validates metadata.name. By default, it must be a DNS-1123 subdomain. */
-  readonly nameErrors?: (name: string, prefix: boolean) => string[];
+  readonly nameErrors?: (name: string, options: { isPrefix: boolean }) => string[];
   /**
    * Returns the grace period of an object in seconds, or 0 to remove it at once. Only pods have
    * graceful deletion.

@@ -15,7 +15,7 @@ export const GatewayClasses = resourceType<GatewayClass>(
   "v1",
   "gatewayclasses",
   "GatewayClass",
-  false,
+  { namespaced: false },
 );
 
 export interface LabelSelectorLike {

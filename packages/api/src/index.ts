@@ -60,7 +60,7 @@ export * from "./kinds/policy/pod-disruption-budget/status.ts";
 export { CLAIM_PROTECTION } from "./kinds/resource/claim-protection.ts";
 export { newestSlices, poolKey } from "./kinds/resource/pools.ts";
 export * from "./kinds/types.ts";
-export { parseRequirements } from "./label-selector-parser.ts";
+export { findLabelSelectorProblem, parseRequirements } from "./label-selector-parser.ts";
 export * from "./lifecycle.ts";
 export { MAX_MESSAGES, tooLarge } from "./limits.ts";
 export * from "./meta/conditions.ts";

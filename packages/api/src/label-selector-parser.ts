@@ -27,14 +27,24 @@ interface Token {
 
 const END: Token = { type: "end", text: "" };
 
-class SelectorSyntaxError extends Error {}
+/** A label selector is malformed. The message is upstream's. */
+export class SelectorSyntaxError extends Error {}
 
-/** Returns the requirements sorted by key, or an error message. */
-export function parseRequirements(text: string): Requirement[] | string {
+/**
+ * Parses a label selector, and returns its requirements sorted by key.
+ * @throws SelectorSyntaxError
+ */
+export function parseRequirements(text: string): Requirement[] {
+  return new Parser(tokens(text))
+    .parse()
+    .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+}
+
+/** Returns why a label selector is malformed, or undefined if it can be parsed. */
+export function findLabelSelectorProblem(text: string): string | undefined {
   try {
-    return new Parser(tokens(text))
-      .parse()
-      .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+    parseRequirements(text);
+    return undefined;
   } catch (error) {
     if (error instanceof SelectorSyntaxError) return error.message;
     throw error;

@@ -36,11 +36,11 @@ function regexError(text: string, regex: string, ...examples: string[]): string 
  * Returns the message for a name that is too long. Upstream has two such messages. The one with
  * "bytes" is for labels and qualified names.
  */
-const tooLong = (max: number): string => `must be no more than ${max} characters`;
-const maxLength = (max: number): string => `must be no more than ${max} bytes`;
+const tooManyCharacters = (max: number): string => `must be no more than ${max} characters`;
+const tooManyBytes = (max: number): string => `must be no more than ${max} bytes`;
 
 export const dns1123SubdomainErrors = (value: string): string[] =>
-  subdomainErrors(value, tooLong(253));
+  subdomainErrors(value, tooManyCharacters(253));
 
 const SEARCHED_LABEL = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SEARCHED = `${SEARCHED_LABEL}(\\.${SEARCHED_LABEL})*`;
@@ -48,7 +48,7 @@ const SEARCHED_RE = new RegExp(`^${SEARCHED}$`);
 
 /** Validates the search domains of pods, which may have underscores (KEP-4427). */
 export function searchDomainErrors(value: string): string[] {
-  const errors = byteLength(value) > 253 ? [tooLong(253)] : [];
+  const errors = byteLength(value) > 253 ? [tooManyCharacters(253)] : [];
   const text = SUBDOMAIN_TEXT.replace("characters, '-' or", "characters, '_', '-' or");
   return SEARCHED_RE.test(value) ? errors : [...errors, regexError(text, SEARCHED, "example.com")];
 }
@@ -64,7 +64,7 @@ function subdomainErrors(value: string, problem: string): string[] {
 
 export function dns1123LabelErrors(value: string): string[] {
   const errors: string[] = [];
-  if (byteLength(value) > 63) errors.push(tooLong(63));
+  if (byteLength(value) > 63) errors.push(tooManyCharacters(63));
   if (!LABEL_RE.test(value)) {
     if (SUBDOMAIN_RE.test(value)) {
       errors.push("must not contain dots");
@@ -77,7 +77,7 @@ export function dns1123LabelErrors(value: string): string[] {
 
 export function dns1035LabelErrors(value: string): string[] {
   const errors: string[] = [];
-  if (byteLength(value) > 63) errors.push(tooLong(63));
+  if (byteLength(value) > 63) errors.push(tooManyCharacters(63));
   if (!DNS1035_RE.test(value)) errors.push(regexError(DNS1035_TEXT, DNS1035, "my-name", "abc-123"));
   return errors;
 }
@@ -95,7 +95,7 @@ export function qualifiedNameErrors(value: string): string[] {
     if (prefix === "") {
       errors.push("prefix part must be non-empty");
     } else {
-      for (const error of subdomainErrors(prefix, maxLength(253))) {
+      for (const error of subdomainErrors(prefix, tooManyBytes(253))) {
         errors.push(`prefix part ${error}`);
       }
     }
@@ -107,7 +107,7 @@ export function qualifiedNameErrors(value: string): string[] {
   if (name === "") {
     errors.push("name part must be non-empty");
   } else if (byteLength(name) > 63) {
-    errors.push(`name part ${maxLength(63)}`);
+    errors.push(`name part ${tooManyBytes(63)}`);
   }
   if (!QUALIFIED_RE.test(name)) {
     errors.push(
@@ -120,7 +120,7 @@ export function qualifiedNameErrors(value: string): string[] {
 export function labelValueErrors(value: string): string[] {
   if (value === "") return [];
   const errors: string[] = [];
-  if (byteLength(value) > 63) errors.push(maxLength(63));
+  if (byteLength(value) > 63) errors.push(tooManyBytes(63));
   if (!QUALIFIED_RE.test(value)) {
     errors.push(
       regexError(
@@ -146,7 +146,7 @@ export function pathSegmentErrors(value: string): string[] {
 /** Validates the keys of ConfigMaps and Secrets. */
 export function configKeyErrors(value: string): string[] {
   const errors: string[] = [];
-  if (byteLength(value) > 253) errors.push(tooLong(253));
+  if (byteLength(value) > 253) errors.push(tooManyCharacters(253));
   if (!/^[-._a-zA-Z0-9]+$/.test(value)) {
     errors.push(
       regexError(
@@ -183,7 +183,7 @@ export function envVarNameErrors(value: string): string[] {
 /** Validates the names of ports in containers and services (IANA_SVC_NAME, RFC 6335). */
 export function portNameErrors(value: string): string[] {
   const errors: string[] = [];
-  if (byteLength(value) > 15) errors.push(tooLong(15));
+  if (byteLength(value) > 15) errors.push(tooManyCharacters(15));
   if (!/^[-a-z0-9]+$/.test(value)) {
     errors.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   }
@@ -212,11 +212,11 @@ export function headerNameErrors(value: string): string[] {
 }
 
 /**
- * Returns the string to validate for a name. A prefix (generateName) may end in "-", because a
- * suffix will follow.
+ * Returns the string to validate for the prefix of a name (generateName). A prefix may end in "-",
+ * because a suffix will follow.
  */
-export function asPrefix(name: string, prefix: boolean): string {
-  return prefix && name.endsWith("-") ? `${name.slice(0, -1)}a` : name;
+export function asPrefix(name: string): string {
+  return name.endsWith("-") ? `${name.slice(0, -1)}a` : name;
 }
 
 const ENCODER = new TextEncoder();

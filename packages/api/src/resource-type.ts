@@ -29,7 +29,7 @@ export const resourceType = <T = KubeObject>(
   version: string,
   resource: string,
   kind: string,
-  namespaced = true,
+  { namespaced = true }: { namespaced?: boolean } = {},
 ): ResourceType<T> => ({ group, version, resource, kind, namespaced });
 
 /** Names a resource under whose name nothing is stored. */

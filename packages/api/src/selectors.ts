@@ -1,6 +1,6 @@
 import { isNonEmpty } from "@flotilla/base";
 import type { LabelMatcher } from "./definition.ts";
-import { parseRequirements } from "./label-selector-parser.ts";
+import { parseRequirements, SelectorSyntaxError } from "./label-selector-parser.ts";
 import { apiError } from "./status.ts";
 import type { LabelSelector } from "./types.ts";
 
@@ -49,9 +49,12 @@ class Matcher implements LabelMatcher {
  * @throws ApiError BadRequest with upstream's message
  */
 export function parseLabelSelector(text: string): LabelMatcher {
-  const parsed = parseRequirements(text);
-  if (typeof parsed === "string") throw apiError("BadRequest", parsed);
-  return new Matcher(parsed);
+  try {
+    return new Matcher(parseRequirements(text));
+  } catch (error) {
+    if (error instanceof SelectorSyntaxError) throw apiError("BadRequest", error.message);
+    throw error;
+  }
 }
 
 const OPERATORS = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" } as const;

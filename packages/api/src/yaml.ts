@@ -30,9 +30,9 @@ export const KUBERNETES_YAML = {
   schema: "yaml-1.1",
   customTags: (tags) =>
     [
-      ...tags.flatMap((tag) =>
-        typeof tag === "string" ? tag : isTime(tag) ? [] : withDigits(tag),
-      ),
+      ...tags
+        .filter((tag) => typeof tag === "string" || !isTime(tag))
+        .map((tag) => (typeof tag === "string" ? tag : withDigits(tag))),
       octal,
     ].map((tag) => (typeof tag === "string" ? tag : exact(tag))),
   logLevel: "error",

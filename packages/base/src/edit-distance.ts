@@ -3,7 +3,11 @@
  * @param transpositions whether swapping two adjacent characters counts as one edit instead of two
  *   (optimal string alignment)
  */
-export function editDistance(a: string, b: string, transpositions = true): number {
+export function editDistance(
+  a: string,
+  b: string,
+  { transpositions = true }: { transpositions?: boolean } = {},
+): number {
   let [before, last]: [number[], number[]] = [
     [],
     Array.from({ length: b.length + 1 }, (_, i) => i),

@@ -25,18 +25,21 @@ import { getTypeName, Optional, type Value } from "./values.ts";
 
 export type Call = Extract<Node, { kind: "call" }>;
 
+/** Whether a call is written as `f(x)` or as `x.f()`. */
+type CallStyle = "function" | "method";
+
 export function compileCall(compiler: Compiler, node: Call): Compiled {
   const { target } = node;
   if (target) {
     const qualified = compiler.qualifiedName(target);
     const name = `${qualified}.${node.name}`;
     if (qualified !== undefined && compiler.functions.has(name)) {
-      return resolved(compiler, node, name, node.args, false);
+      return resolved(compiler, node, name, node.args, "function");
     }
-    return resolved(compiler, node, node.name, [target, ...node.args], true);
+    return resolved(compiler, node, node.name, [target, ...node.args], "method");
   }
   if (node.name === "_==_" || node.name === "_!=_") return equality(compiler, node);
-  return resolved(compiler, node, node.name, node.args, false);
+  return resolved(compiler, node, node.name, node.args, "function");
 }
 
 function equality(compiler: Compiler, node: Call): Compiled {
@@ -44,7 +47,7 @@ function equality(compiler: Compiler, node: Call): Compiled {
   const variable: CelType = { kind: "param", name: "A" };
   const bindings: Bindings = new Map();
   if (!assignable(variable, left.type, bindings) || !assignable(variable, right.type, bindings)) {
-    return mismatch(compiler, node, node.name, [left, right], false);
+    return mismatch(compiler, node, node.name, [left, right], "function");
   }
   const expected = node.name === "_==_";
   return {
@@ -59,8 +62,9 @@ function resolved(
   node: Call,
   name: string,
   argNodes: readonly Node[],
-  member: boolean,
+  style: CallStyle,
 ): Compiled {
+  const member = style === "method";
   const overloads = compiler.functions.get(name)?.filter((overload) => overload.member === member);
   if (!overloads) {
     for (const arg of argNodes) compiler.compile(arg);
@@ -72,21 +76,18 @@ function resolved(
     name === "format" ? compiler.compileMixed(arg) : compiler.compile(arg),
   );
 
-  const matching = overloads.flatMap((overload) => {
+  const matching: { overload: Overload; result: CelType }[] = [];
+  for (const overload of overloads) {
+    if (overload.parameters.length !== args.length) continue;
     const bindings: Bindings = new Map();
-    if (overload.parameters.length !== args.length) return [];
-    if (
-      !zip(overload.parameters, args).every(([parameter, { type }]) =>
-        assignable(parameter, type, bindings),
-      )
-    ) {
-      return [];
-    }
-    return [{ overload, result: substitute(overload.result, bindings) }];
-  });
+    const fits = zip(overload.parameters, args).every(([parameter, { type }]) =>
+      assignable(parameter, type, bindings),
+    );
+    if (fits) matching.push({ overload, result: substitute(overload.result, bindings) });
+  }
 
   const [first] = matching;
-  if (!first) return mismatch(compiler, node, name, args, member);
+  if (!first) return mismatch(compiler, node, name, args, style);
 
   checkLiterals(compiler, name, node.at, argNodes);
   const namespaced = !member && node.target !== undefined;
@@ -195,10 +196,11 @@ function mismatch(
   node: Call,
   name: string,
   args: readonly Compiled[],
-  member: boolean,
+  style: CallStyle,
 ): Compiled {
   const types = args.map(({ type }) => typeText(type));
-  const applied = member ? `${types[0]}.(${types.slice(1).join(", ")})` : `(${types.join(", ")})`;
+  const applied =
+    style === "method" ? `${types[0]}.(${types.slice(1).join(", ")})` : `(${types.join(", ")})`;
   return compiler.issue(
     node.at,
     `found no matching overload for '${name}' applied to '${applied}'`,

@@ -34,13 +34,15 @@ export class MutationCache<T> {
    * deleted. This is needed after each `await`, because the cache may have been updated meanwhile.
    */
   current(objects: Stored<T>[]): Stored<T>[] {
-    return objects.flatMap((object) => {
-      const { name, namespace, uid } = object.metadata;
-      const cached = this.informer.lister.get(name, namespace);
-      if (cached?.metadata.uid !== uid) return [];
-      const newest = this.latest(cached);
-      return [isOlder(newest, object) ? object : newest];
-    });
+    return objects
+      .map((object) => {
+        const { name, namespace, uid } = object.metadata;
+        const cached = this.informer.lister.get(name, namespace);
+        if (cached?.metadata.uid !== uid) return undefined;
+        const newest = this.latest(cached);
+        return isOlder(newest, object) ? object : newest;
+      })
+      .filter((object) => object !== undefined);
   }
 
   /** Returns the object from the cache or the one last written, whichever is newer. */

@@ -22,5 +22,5 @@ export const ComponentStates = resourceType<ComponentState>(
   "v1",
   "componentstates",
   "ComponentState",
-  false,
+  { namespaced: false },
 );

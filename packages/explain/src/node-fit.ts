@@ -106,9 +106,8 @@ function findShortage(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailu
 
 /** Returns one finding per reason, listing the affected nodes. */
 export function fitFailureFindings(failures: readonly FitFailure[], severity: Severity): Finding[] {
-  return [...Map.groupBy(failures, ({ reason }) => reason.en).values()].flatMap((group) => {
-    const [first] = group;
-    if (!first) return [];
+  return [...Map.groupBy(failures, ({ reason }) => reason.en).values()].map((group) => {
+    const first = group[0]!;
     const format = (language: "en" | "es") =>
       `${first.reason[language]}: ${names(group.map(({ node, detail }) => `${node.metadata.name}${detail?.[language] ?? ""}`))}.`;
     return { severity, text: { en: format("en"), es: format("es") }, evidence: [first.evidence] };

@@ -30,7 +30,7 @@ export function alternative(
   const all = (snapshot.all(type, namespace) ?? []) as readonly KubeObject[];
   const name = similarName(
     missing,
-    all.flatMap(({ metadata }) => metadata.name ?? []),
+    all.map(({ metadata }) => metadata.name).filter((name) => name !== undefined),
   );
   return name === undefined
     ? { en: "", es: "" }

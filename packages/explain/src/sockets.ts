@@ -14,10 +14,4 @@ export interface PodSocket extends KubeObject {
     }[];
   };
 }
-export const PodSockets = resourceType<PodSocket>(
-  "flotilla.dev",
-  "v1",
-  "podsockets",
-  "PodSocket",
-  true,
-);
+export const PodSockets = resourceType<PodSocket>("flotilla.dev", "v1", "podsockets", "PodSocket");

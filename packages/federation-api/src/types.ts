@@ -249,14 +249,13 @@ export interface ManifestStatus {
 export const CREDENTIALS_NAMESPACE = "karmada-cluster";
 
 const POLICY = ["policy.karmada.io", "v1alpha1"] as const;
-const inCluster = false;
 
 export const Clusters = resourceType<Cluster>(
   "cluster.karmada.io",
   "v1alpha1",
   "clusters",
   "Cluster",
-  inCluster,
+  { namespaced: false },
 );
 export const PropagationPolicies = resourceType<PropagationPolicy>(
   ...POLICY,
@@ -267,7 +266,7 @@ export const ClusterPropagationPolicies = resourceType<PropagationPolicy>(
   ...POLICY,
   "clusterpropagationpolicies",
   "ClusterPropagationPolicy",
-  inCluster,
+  { namespaced: false },
 );
 export const OverridePolicies = resourceType<OverridePolicy>(
   ...POLICY,
@@ -278,13 +277,13 @@ export const ClusterOverridePolicies = resourceType<OverridePolicy>(
   ...POLICY,
   "clusteroverridepolicies",
   "ClusterOverridePolicy",
-  inCluster,
+  { namespaced: false },
 );
 export const ClusterTaintPolicies = resourceType<ClusterTaintPolicy>(
   ...POLICY,
   "clustertaintpolicies",
   "ClusterTaintPolicy",
-  inCluster,
+  { namespaced: false },
 );
 export const ResourceBindings = resourceType<ResourceBinding>(
   "work.karmada.io",
@@ -297,6 +296,6 @@ export const ClusterResourceBindings = resourceType<ResourceBinding>(
   "v1alpha2",
   "clusterresourcebindings",
   "ClusterResourceBinding",
-  inCluster,
+  { namespaced: false },
 );
 export const Works = resourceType<Work>("work.karmada.io", "v1alpha1", "works", "Work");

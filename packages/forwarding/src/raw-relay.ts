@@ -35,7 +35,7 @@ export function relayRaw(
   beforeClose: () => void,
 ): void {
   const pair: Pair = { raw, connection, beforeClose, directions: [], ended: 0, closed: false };
-  connection.abort = () => close(pair, true);
+  connection.abort = () => close(pair, "reset");
   const forward = new Direction(pair, client, backend);
   pair.directions.push(forward, new Direction(pair, backend, client));
   forward.start();
@@ -78,7 +78,7 @@ class Direction {
   }
 
   start(): void {
-    if (!this.pair.closed && this.from.readStart() !== 0) close(this.pair, true);
+    if (!this.pair.closed && this.from.readStart() !== 0) close(this.pair, "reset");
   }
 
   private read(): void {
@@ -90,7 +90,7 @@ class Direction {
       if (count === UV_EOF) {
         this.end();
       } else {
-        close(pair, true);
+        close(pair, "reset");
       }
       return;
     }
@@ -102,7 +102,7 @@ class Direction {
     // packet is never delayed, so short connections can skip this system call.
     if (++this.writes === 2) this.to.setNoDelay(true);
     if (this.to.writeBuffer(request, data) !== 0) {
-      close(pair, true);
+      close(pair, "reset");
     } else if (pair.raw.lastWriteWasAsync()) {
       this.request = undefined;
       this.writing = true;
@@ -124,7 +124,7 @@ class Direction {
     if (this.pair.closed) {
       this.release();
     } else if (status !== 0) {
-      close(this.pair, true);
+      close(this.pair, "reset");
     } else {
       this.start();
     }
@@ -135,13 +135,13 @@ class Direction {
     const { pair } = this;
     // close() flushes the kernel's buffers and sends a FIN, which often saves both shutdown()
     // calls.
-    if (++pair.ended === 2) return close(pair, false);
+    if (++pair.ended === 2) return close(pair, "graceful");
     this.shuttingDown = true;
     const request = pair.raw.shutdownRequest(() => {
       this.shuttingDown = false;
     });
     if (this.to.shutdown(request) !== 0) {
-      close(pair, true);
+      close(pair, "reset");
     } else {
       this.release();
     }
@@ -155,12 +155,13 @@ class Direction {
   }
 }
 
-function close(pair: Pair, reset: boolean): void {
+function close(pair: Pair, how: "reset" | "graceful"): void {
   if (pair.closed) return;
   pair.closed = true;
   pair.beforeClose();
   pair.connection.onClosed();
   const [forward, reverse] = pair.directions as [Direction, Direction];
+  const reset = how === "reset";
   finish(forward, reverse, reset);
   finish(reverse, forward, reset);
 }

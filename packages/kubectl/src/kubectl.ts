@@ -154,9 +154,9 @@ async function createCall(
 ): Promise<Call> {
   const commandFlags = Object.keys(command.flags);
   const flags = values as Call["flags"]; // parseFlags parsed them with these definitions
-  const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) =>
-    commandFlags.includes(name) ? [[name, flag.initial]] : [],
-  );
+  const initial = Object.entries(GLOBAL_FLAGS)
+    .filter(([name]) => commandFlags.includes(name))
+    .map(([name, flag]) => [name, flag.initial]);
   // Only these names are used below.
   const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>;
 

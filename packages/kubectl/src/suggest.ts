@@ -7,7 +7,7 @@ export const suggestions = (typed: string, names: readonly string[]): string[] =
   const requested = typed.toLowerCase();
   return names.filter(
     (name) =>
-      editDistance(requested, name.toLowerCase(), false) <= MAX_EDIT_DISTANCE ||
+      editDistance(requested, name.toLowerCase(), { transpositions: false }) <= MAX_EDIT_DISTANCE ||
       name.toLowerCase().startsWith(requested),
   );
 };

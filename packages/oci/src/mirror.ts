@@ -123,9 +123,9 @@ export function serveMirror(options: MirrorOptions): Server {
     const reply = await withRepository(reference, clientCredentials, (from) =>
       from.blob(name, offset),
     );
-    const headers = ["content-length", "content-range", "content-type"].flatMap((key) =>
-      reply.headers[key] === undefined ? [] : [[key, reply.headers[key]] as const],
-    );
+    const headers = ["content-length", "content-range", "content-type"]
+      .filter((key) => reply.headers[key] !== undefined)
+      .map((key) => [key, reply.headers[key]] as const);
     response.writeHead(reply.status, Object.fromEntries(headers));
     response.on("close", () => reply.body.destroy());
     reply.body.on("error", () => response.destroy());

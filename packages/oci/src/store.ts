@@ -97,7 +97,9 @@ export class ImageStore {
   }
 
   list(): StoredImage[] {
-    return this.records("images").flatMap((file) => readJson<StoredImage>(file) ?? []);
+    return this.records("images")
+      .map((file) => readJson<StoredImage>(file))
+      .filter((image) => image !== undefined && image !== null);
   }
 
   /** Finds an image by any spelling of its name, by its digest, or by its id. */
@@ -268,12 +270,12 @@ export class ImageStore {
   unused(): { image: StoredImage; usedMs: number }[] {
     const used = new Set(this.uses().map(({ id }) => id));
     return this.records("images")
-      .flatMap((file) => {
+      .map((file) => {
         const image = readJson<StoredImage>(file);
-        return image && !used.has(image.id)
-          ? [{ image, usedMs: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }]
-          : [];
+        if (!image || used.has(image.id)) return undefined;
+        return { image, usedMs: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 };
       })
+      .filter((unused) => unused !== undefined)
       .sort((a, b) => a.usedMs - b.usedMs);
   }
 
@@ -338,19 +340,25 @@ export class ImageStore {
 
   private uses(): Use[] {
     const ofReaders = this.readLive<Reader>("readers").flatMap(({ usesDir }) =>
-      listRecords(usesDir).flatMap((file) => readJson<Use>(file) ?? []),
+      listRecords(usesDir)
+        .map((file) => readJson<Use>(file))
+        .filter((use) => use !== undefined && use !== null),
     );
     return [...this.readLive<Use>("uses"), ...ofReaders];
   }
 
   /** Reads records, and deletes those whose cluster was removed. */
   private readLive<T extends { stateDir: string }>(kind: "uses" | "readers"): T[] {
-    return this.records(kind).flatMap((file) => {
+    const live: T[] = [];
+    for (const file of this.records(kind)) {
       const record = readJson<T>(file);
-      if (record && !isMissing(record.stateDir)) return [record];
-      rmSync(file, { force: true });
-      return [];
-    });
+      if (record && !isMissing(record.stateDir)) {
+        live.push(record);
+      } else {
+        rmSync(file, { force: true });
+      }
+    }
+    return live;
   }
 
   private useFile(containerId: string): string {

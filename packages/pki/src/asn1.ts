@@ -25,7 +25,11 @@ export const publicKeyInfo = (spki: Uint8Array): SubjectPublicKeyInfo =>
   fromDer(spki, SubjectPublicKeyInfo);
 
 /** @param value an ASN.1 object of the type that belongs to `id` */
-export const extension = (id: string, value: unknown, critical = false): Extension =>
+export const extension = (
+  id: string,
+  value: unknown,
+  { critical = false }: { critical?: boolean } = {},
+): Extension =>
   new Extension({ extnID: id, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 
 /** The algorithm that `signDer` uses with this key: ECDSA or RSA, with SHA-256. */

@@ -98,8 +98,8 @@ export function createCa(commonName: string, env: IssueEnv): KeyPair {
     validityMs: CA_VALIDITY_MS,
     env,
     extensions: [
-      extension(id_ce_keyUsage, new KeyUsageBits(CA_KEY_USAGE), true),
-      extension(id_ce_basicConstraints, new BasicConstraints({ cA: true }), true),
+      extension(id_ce_keyUsage, new KeyUsageBits(CA_KEY_USAGE), { critical: true }),
+      extension(id_ce_basicConstraints, new BasicConstraints({ cA: true }), { critical: true }),
       extension(id_ce_subjectKeyIdentifier, keyId(spki)),
     ],
   });
@@ -139,13 +139,15 @@ export function certify(
         id_ce_extKeyUsage,
         new ExtendedKeyUsage(options.usages.map((usage) => EXTENDED_USAGE[usage])),
       ),
-      extension(id_ce_basicConstraints, new BasicConstraints(), true),
+      extension(id_ce_basicConstraints, new BasicConstraints(), { critical: true }),
       extension(
         id_ce_authorityKeyIdentifier,
         new AuthorityKeyIdentifier({ keyIdentifier: ca.keyId }),
       ),
       // If the subject is empty, this extension must be critical (RFC 5280, section 4.2.1.6).
-      ...(altNames ? [extension(id_ce_subjectAltName, altNames, subject.length === 0)] : []),
+      ...(altNames
+        ? [extension(id_ce_subjectAltName, altNames, { critical: subject.length === 0 })]
+        : []),
     ],
   });
 }
@@ -183,7 +185,9 @@ function parseCa(signer: KeyPair): ParsedCa {
  */
 function keyUsageExtensions(usages: readonly KeyUsage[]): Extension[] {
   const flags = usages.reduce((all, usage) => all | KEY_USAGE_FLAG[usage], 0);
-  return flags === 0 ? [] : [extension(id_ce_keyUsage, new KeyUsageBits(flags), true)];
+  return flags === 0
+    ? []
+    : [extension(id_ce_keyUsage, new KeyUsageBits(flags), { critical: true })];
 }
 
 interface Template {

@@ -41,7 +41,9 @@ export function renew(
   const options = {
     subject: decodeName(subject),
     ...decodeAltNames(items(id_ce_subjectAltName, SubjectAlternativeName)),
-    usages: items(id_ce_extKeyUsage, ExtendedKeyUsage).flatMap((id) => USAGES[id] ?? []),
+    usages: items(id_ce_extKeyUsage, ExtendedKeyUsage)
+      .map((id) => USAGES[id])
+      .filter((usage) => usage !== undefined),
     ...(validityMs !== undefined && { validityMs }),
   };
   return issue(signer, options, env);

@@ -12,8 +12,10 @@ export function flagsFromEnvironment(
   given: readonly string[],
 ): string[] {
   const names = new Set(given.map((arg) => /^--([^=]+)/.exec(arg)?.[1]));
-  return Object.keys(specs).flatMap((name) => {
+  const flags: string[] = [];
+  for (const name of Object.keys(specs)) {
     const value = env[`${prefix}_${name.toUpperCase().replaceAll("-", "_")}`];
-    return value === undefined || value === "" || names.has(name) ? [] : [`--${name}=${value}`];
-  });
+    if (value && !names.has(name)) flags.push(`--${name}=${value}`);
+  }
+  return flags;
 }

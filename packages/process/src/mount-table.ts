@@ -121,7 +121,10 @@ export function mountsThatPropagate(points: readonly string[]): string[] {
   const table = ownMountTable();
   const parents = new Set(table.map(({ parent }) => parent));
   const groupsOutside = new Set(
-    table.flatMap(({ path, peerGroup }) => (pointSet.has(path) ? [] : (peerGroup ?? []))),
+    table
+      .filter(({ path }) => !pointSet.has(path))
+      .map(({ peerGroup }) => peerGroup)
+      .filter((peerGroup) => peerGroup !== undefined),
   );
   const propagates = ({ id, peerGroup }: MountPoint) =>
     parents.has(id) && peerGroup !== undefined && groupsOutside.has(peerGroup);

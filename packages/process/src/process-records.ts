@@ -23,14 +23,15 @@ export function readProcessRecords<T>(directory: string): ProcessRecord<T>[] {
   const names = unlessErrorCode(["ENOENT"], () => readdirSync(directory)) ?? [];
   return names
     .filter((name) => /^\d+\.json$/.test(name))
-    .flatMap((name) => {
+    .map((name) => {
       try {
-        return [JSON.parse(readFileSync(join(directory, name), "utf8")) as ProcessRecord<T>];
+        return JSON.parse(readFileSync(join(directory, name), "utf8")) as ProcessRecord<T>;
       } catch (error) {
         // The process has just exited, or a power failure has corrupted its record.
-        if (hasErrorCode(error, "ENOENT") || error instanceof SyntaxError) return [];
+        if (hasErrorCode(error, "ENOENT") || error instanceof SyntaxError) return undefined;
         throw error;
       }
     })
+    .filter((record) => record !== undefined)
     .filter((record) => isAlive(record.process));
 }

@@ -19,11 +19,13 @@ export interface IdRange {
  * username or a UID.
  */
 export function parseRanges(text: string, name: string, uid: number): IdRange[] {
-  return text.split("\n").flatMap((line) => {
+  const ranges: IdRange[] = [];
+  for (const line of text.split("\n")) {
     const [owner, first, count] = line.trim().split(":");
     const isOurs = owner === name || owner === String(uid);
-    return isOurs && Number(count) > 0 ? [{ first: Number(first), count: Number(count) }] : [];
-  });
+    if (isOurs && Number(count) > 0) ranges.push({ first: Number(first), count: Number(count) });
+  }
+  return ranges;
 }
 
 /**
@@ -45,38 +47,59 @@ interface Maps {
   groups: string[];
 }
 
+/** This user has no subordinate IDs, or a tool that maps them is missing. */
+class NoSubordinateIdsError extends Error {}
+
 /**
- * Returns the ID mappings for this user's namespaces, or the reason why only a single ID can be
- * mapped.
+ * Returns the ID mappings for this user's namespaces.
+ * @throws NoSubordinateIdsError if only a single ID can be mapped
  */
-function plannedMaps(): Maps | string {
+function plannedMaps(): Maps {
   const { username, uid, gid } = currentUser();
   const users = parseRanges(read("/etc/subuid"), username, uid);
   const groups = parseRanges(read("/etc/subgid"), username, uid);
   if (users.length === 0 || groups.length === 0) {
-    return `/etc/subuid and /etc/subgid reserve no ids for ${username}`;
+    throw new NoSubordinateIdsError(`/etc/subuid and /etc/subgid reserve no ids for ${username}`);
   }
   const missing = ["newuidmap", "newgidmap"].find(
     (binary) => spawnSync(binary, { stdio: "ignore" }).error,
   );
-  if (missing) return `${missing} is not installed (package uidmap on Debian and Ubuntu)`;
+  if (missing) {
+    throw new NoSubordinateIdsError(
+      `${missing} is not installed (package uidmap on Debian and Ubuntu)`,
+    );
+  }
   return { users: mapArguments(uid, users), groups: mapArguments(gid, groups) };
 }
 
 /** Returns the reason why subordinate IDs are unavailable, or undefined if they are available. */
 export function subordinateIdsProblem(): string | undefined {
-  const maps = plannedMaps();
-  return typeof maps === "string" ? maps : undefined;
+  try {
+    plannedMaps();
+    return undefined;
+  } catch (error) {
+    if (error instanceof NoSubordinateIdsError) return error.message;
+    throw error;
+  }
+}
+
+/** Maps this user's subordinate IDs into the namespace of `pid`. Returns whether that worked. */
+function mapSubordinateIds(pid: number): boolean {
+  try {
+    const { users, groups } = plannedMaps();
+    return (
+      spawnSync("newgidmap", [String(pid), ...groups], { stdio: "ignore" }).status === 0 &&
+      spawnSync("newuidmap", [String(pid), ...users], { stdio: "ignore" }).status === 0
+    );
+  } catch (error) {
+    if (error instanceof NoSubordinateIdsError) return false;
+    throw error;
+  }
 }
 
 /** Writes the UID and GID maps of a new user namespace. `pid` is a process in it. */
 function mapIds(pid: number): void {
-  const maps = plannedMaps();
-  const isMapped =
-    typeof maps !== "string" &&
-    spawnSync("newgidmap", [String(pid), ...maps.groups], { stdio: "ignore" }).status === 0 &&
-    spawnSync("newuidmap", [String(pid), ...maps.users], { stdio: "ignore" }).status === 0;
-  if (isMapped) return;
+  if (mapSubordinateIds(pid)) return;
   const { uid, gid } = currentUser();
   if (read(`/proc/${pid}/gid_map`) === "") {
     writeFileSync(`/proc/${pid}/setgroups`, "deny"); // required for unprivileged users

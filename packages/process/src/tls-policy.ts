@@ -45,7 +45,7 @@ export function cipherSuitesProblem(suites: readonly string[]): string | undefin
 
 /** @param suites IANA's names. If there are none, the default ones are offered */
 export function createTlsPolicy(requires13: boolean, suites: readonly string[]): TlsPolicy {
-  const names = suites.flatMap((name) => TLS_1_2_SUITES.get(name) ?? []);
+  const names = suites.map((name) => TLS_1_2_SUITES.get(name)).filter((name) => name !== undefined);
   return {
     ...(requires13 ? { minVersion: "TLSv1.3" } : {}),
     ...(suites.length > 0 ? { ciphers: [...TLS_1_3_SUITES, ...names].join(":") } : {}),

@@ -4,7 +4,11 @@ import { type Message, NONE, type VoteReply } from "./message.ts";
 import { allMembers, isVoter, tally } from "./quorum.ts";
 
 /** Starts an election. A pre-vote first finds out whether it could be won. */
-export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolean): void {
+export function campaign(
+  core: Core,
+  kind: "pre-vote" | "vote",
+  { transfer }: { transfer: boolean },
+): void {
   const { id } = core.settings;
   if (kind === "vote") {
     // Paper §5.2: increment the term, vote for self, and send RequestVote to all other voters.
@@ -57,7 +61,7 @@ function countVote(core: Core, role: CandidateRole, m: VoteReply): void {
   switch (tally(core.conf, (id) => role.votes.get(id))) {
     case "won":
       if (role.kind === "pre-candidate") {
-        campaign(core, "vote", false);
+        campaign(core, "vote", { transfer: false });
       } else {
         becomeLeader(core);
       }

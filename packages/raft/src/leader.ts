@@ -94,7 +94,7 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
       // The leader retries indefinitely whatever may have been lost (paper §5.3).
       if (progress.match < core.log.lastIndex) {
         if (progress.blocked(core.settings.flow)) progress.alive();
-        sendAppend(core, m.from, progress, true);
+        sendAppend(core, m.from, progress, { evenEmpty: true });
       }
       confirmReads(core, role);
       return;
@@ -121,13 +121,15 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
     // Up to this index, the follower's log has no term above hintTerm, so the next attempt must not
     // have one either (paper §5.3).
     const hint = m.hintTerm > 0 ? core.log.lastNotAbove(m.hintIndex, m.hintTerm) : m.hintIndex;
-    if (progress.rejected(m.index, hint)) sendAppend(core, m.from, progress, true);
+    if (progress.rejected(m.index, hint)) sendAppend(core, m.from, progress, { evenEmpty: true });
     return;
   }
   const wasBlocked = progress.blocked(core.settings.flow);
   if (!progress.acknowledged(m.index)) return;
   maybeCommit(core, role);
-  if (wasBlocked || progress.next <= core.log.lastIndex) sendAppend(core, m.from, progress, false);
+  if (wasBlocked || progress.next <= core.log.lastIndex) {
+    sendAppend(core, m.from, progress, { evenEmpty: false });
+  }
   if (role.transfer?.to === m.from) maybeSendTimeoutNow(core, role, m.from);
 }
 

@@ -138,7 +138,9 @@ export class RawNode {
         return;
       }
       case "timeout-now":
-        if (core.role.kind !== "leader" && mayCampaign(core)) campaign(core, "vote", true);
+        if (core.role.kind !== "leader" && mayCampaign(core)) {
+          campaign(core, "vote", { transfer: true });
+        }
         return;
       default:
         if (core.role.kind === "leader") {
@@ -203,7 +205,7 @@ export class RawNode {
     // ignore vote requests although the others may need its vote: it may be a new voter that hasn't
     // received the log yet.
     if (mayCampaign(core)) {
-      campaign(core, "pre-vote", false);
+      campaign(core, "pre-vote", { transfer: false });
     } else if (core.leader !== NONE) {
       becomeFollower(core, core.term, NONE);
     } else {

@@ -9,7 +9,7 @@ import type { Progress } from "./progress.ts";
 
 export function broadcast(core: Core, role: LeaderRole): void {
   for (const [to, progress] of role.progress) {
-    if (to !== core.settings.id) sendAppend(core, to, progress, true);
+    if (to !== core.settings.id) sendAppend(core, to, progress, { evenEmpty: true });
   }
 }
 
@@ -17,7 +17,12 @@ export function broadcast(core: Core, role: LeaderRole): void {
  * Sends as many appends as flow control allows. With `evenEmpty` it sends an empty one if there are
  * no new entries, in order to deliver the commit index.
  */
-export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty: boolean): void {
+export function sendAppend(
+  core: Core,
+  to: NodeId,
+  progress: Progress,
+  { evenEmpty }: { evenEmpty: boolean },
+): void {
   const { log, settings } = core;
   let first = true;
   while (!progress.blocked(settings.flow)) {

@@ -16,7 +16,9 @@ export function startTransfer(core: Core, role: LeaderRole, to: NodeId): boolean
   role.transfer = { to, waitedTicks: 0, held: [] };
   maybeSendTimeoutNow(core, role, to);
   const progress = role.progress.get(to);
-  if (progress && progress.match < core.log.lastIndex) sendAppend(core, to, progress, false);
+  if (progress && progress.match < core.log.lastIndex) {
+    sendAppend(core, to, progress, { evenEmpty: false });
+  }
   return true;
 }
 

@@ -61,11 +61,15 @@ export function samplingRateProblem(rate: unknown): string | undefined {
  * that lists every error, or undefined.
  */
 export function settingsProblem(fields: Readonly<Record<string, unknown>>): string | undefined {
-  const problems = Object.entries(fields).flatMap(([name, value]) => {
-    if (!Object.hasOwn(DEFAULT_SETTINGS, name)) return `unknown field "${name}"`;
+  const problems: string[] = [];
+  for (const [name, value] of Object.entries(fields)) {
+    if (!Object.hasOwn(DEFAULT_SETTINGS, name)) {
+      problems.push(`unknown field "${name}"`);
+      continue;
+    }
     const problem = name === "endpoint" ? endpointProblem(value) : samplingRateProblem(value);
-    return problem ? `${name}: Invalid value: ${JSON.stringify(value)}: ${problem}` : [];
-  });
+    if (problem) problems.push(`${name}: Invalid value: ${JSON.stringify(value)}: ${problem}`);
+  }
   return problems.length > 0 ? problems.join("; ") : undefined;
 }
 

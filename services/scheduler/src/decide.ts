@@ -6,7 +6,7 @@ import {
   type Instance,
   type Plugin,
   type Rejection,
-  reject,
+  rejectUnresolvable,
 } from "./plugin.ts";
 
 export type Decision =
@@ -179,7 +179,10 @@ function combineFilters(running: readonly Running[]): (node: NodeInfo) => Verdic
   return (node) => {
     for (const { plugin, nodeNames } of allowLists) {
       if (!nodeNames.has(node.name)) {
-        return { rejection: reject(`node(s) didn't satisfy plugin(s) [${plugin}]`, true), plugin };
+        return {
+          rejection: rejectUnresolvable(`node(s) didn't satisfy plugin(s) [${plugin}]`),
+          plugin,
+        };
       }
     }
     for (const { plugin, filter } of filters) {
@@ -205,7 +208,7 @@ export function rejectionOn(
   node: NodeInfo,
 ): Rejection | undefined {
   const verdict = startCycle(cycle, framework).verdictOn(node);
-  return verdict && "why" in verdict ? reject(verdict.why, true) : verdict?.rejection;
+  return verdict && "why" in verdict ? rejectUnresolvable(verdict.why) : verdict?.rejection;
 }
 
 function selectHost(running: Running[], feasible: NodeInfo[], random: Random): NodeInfo {

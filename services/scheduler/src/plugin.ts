@@ -13,6 +13,7 @@ export {
   normalizeByMax,
   type Rejection,
   reject,
+  rejectUnresolvable,
 } from "@flotilla/api/scheduling/index.ts";
 
 export interface Listers extends scheduling.Listers {

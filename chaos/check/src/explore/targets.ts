@@ -129,7 +129,6 @@ const OPERATORS = {
  */
 function podSelector(namespace: string, labelSelector: string): PodSelector {
   const requirements = parseRequirements(labelSelector);
-  assert(typeof requirements !== "string", "a validated selector can be parsed");
   const isEquality = ({ operator }: Requirement) => operator === "=" || operator === "==";
   if (requirements.every(isEquality)) {
     return {

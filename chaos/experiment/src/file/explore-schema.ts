@@ -1,4 +1,4 @@
-import { type FieldErrors, parseRequirements } from "@flotilla/api";
+import { type FieldErrors, findLabelSelectorProblem } from "@flotilla/api";
 import { text } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
@@ -60,9 +60,9 @@ export function validateExplore(
   errors: FieldErrors,
 ): void {
   for (const [i, { labelSelector }] of targets.entries()) {
-    const parsed = parseRequirements(labelSelector);
-    if (typeof parsed === "string") {
-      errors.invalid(`${path}.targets[${i}].labelSelector`, labelSelector, parsed);
+    const problem = findLabelSelectorProblem(labelSelector);
+    if (problem !== undefined) {
+      errors.invalid(`${path}.targets[${i}].labelSelector`, labelSelector, problem);
     }
   }
   if (durationToMs(maxDuration) < 1000) {

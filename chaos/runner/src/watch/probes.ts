@@ -196,13 +196,9 @@ function conditionAttempt(
 ): Attempt {
   const { resource, namespace, name, labelSelector, type, status } = condition;
   const [plural, version, ...group] = split(resource, ".");
-  const kind = resourceType<WithConditions>(
-    group.join("."),
-    version!,
-    plural,
-    plural,
-    namespace !== undefined,
-  );
+  const kind = resourceType<WithConditions>(group.join("."), version!, plural, plural, {
+    namespaced: namespace !== undefined,
+  });
   return async (signal) => {
     const { items } = await api.list(kind, {
       ...fromCache(labelSelector, signal),

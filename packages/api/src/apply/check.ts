@@ -15,7 +15,11 @@ import { itemElement, memberShape } from "./typed.ts";
  * float), got string`.
  * @param allowsDuplicates whether several list items may have the same key
  */
-export function findProblems(shape: Shape, value: unknown, allowsDuplicates = false): string[] {
+export function findProblems(
+  shape: Shape,
+  value: unknown,
+  { allowsDuplicates = false }: { allowsDuplicates?: boolean } = {},
+): string[] {
   const check = new Check(allowsDuplicates);
   check.value(shape, value, "");
   return check.problems;

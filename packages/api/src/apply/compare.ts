@@ -42,14 +42,16 @@ export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): 
   // Values without a schema have no such fields.
   if (!isObject(value) || shape.kind === "any") return set;
   const nulls = unsetNulls(shape);
-  const kept = Object.entries(set).flatMap(([element, below]): [string, FieldSet][] => {
+  const kept: [string, FieldSet][] = [];
+  for (const [element, below] of Object.entries(set)) {
     const name = element.startsWith("f:") ? element.slice("f:".length) : undefined;
     const member = name === undefined ? undefined : memberShape(shape, name);
-    if (name === undefined || !member) return [[element, below]];
-    return value[name] === undefined && nulls.includes(name)
-      ? []
-      : [[element, withoutUnsetNulls(member, below, value[name])]];
-  });
+    if (name === undefined || !member) {
+      kept.push([element, below]);
+    } else if (value[name] !== undefined || !nulls.includes(name)) {
+      kept.push([element, withoutUnsetNulls(member, below, value[name])]);
+    }
+  }
   return Object.fromEntries(kept);
 }
 

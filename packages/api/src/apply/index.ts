@@ -21,8 +21,8 @@ import type { KubeObject } from "../types.ts";
 import { withAtomicNulls } from "./atomic-nulls.ts";
 import { type Comparison, compare, withoutUnsetNulls } from "./compare.ts";
 import { conflictError, type FieldConflict } from "./conflicts.ts";
+import { collectFieldPaths } from "./field-paths.ts";
 import { difference, type FieldSet, intersection, isEmptySet, union } from "./field-set.ts";
-import { collectFieldPaths } from "./fields-of.ts";
 import { lastAppliedFields, updateLastApplied } from "./last-applied.ts";
 import {
   capUpdaters,
@@ -131,7 +131,9 @@ export function* startApply(
   const { tree, duplicates } = readYaml(bodyText(body), fieldValidation !== "Ignore");
   yield;
 
-  if (live !== undefined && listManagers(live).length === 0) checkOwnable(def, live, true);
+  if (live !== undefined && listManagers(live).length === 0) {
+    checkOwnable(def, live, { isFirst: true });
+  }
   const configuration = readConfiguration(def, live, tree);
   if (live !== undefined) checkOwnable(def, live);
   yield;
@@ -184,10 +186,9 @@ export function* finishApply(
   if (conflicts.length > 0 && !request.force) {
     const allowed =
       request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
-    const left = conflicts.flatMap((conflict) => {
-      const rest = difference(conflict.fields, allowed);
-      return isEmptySet(rest) ? [] : [{ ...conflict, fields: rest }];
-    });
+    const left = conflicts
+      .map((conflict) => ({ ...conflict, fields: difference(conflict.fields, allowed) }))
+      .filter(({ fields }) => !isEmptySet(fields));
     if (left.length > 0) throw conflictError(left);
   }
 
@@ -345,10 +346,9 @@ function findConflicts(
   { added, modified }: Comparison,
 ): FieldConflict[] {
   const changed = union(added, modified);
-  return others.flatMap((entry) => {
-    const fields = intersection(entry.fieldsV1, changed);
-    return isEmptySet(fields) ? [] : [{ entry, fields }];
-  });
+  return others
+    .map((entry) => ({ entry, fields: intersection(entry.fieldsV1, changed) }))
+    .filter(({ fields }) => !isEmptySet(fields));
 }
 
 /** Removes all changed fields from their managers, and drops entries that become empty. */
@@ -359,10 +359,9 @@ function disown(
   if (entries.length === 0) return [];
   const changed = union(union(added, modified), removed);
   if (isEmptySet(changed)) return [...entries];
-  return entries.flatMap((entry) => {
-    const fieldsV1 = difference(entry.fieldsV1, changed);
-    return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
-  });
+  return entries
+    .map((entry) => ({ ...entry, fieldsV1: difference(entry.fieldsV1, changed) }))
+    .filter(({ fieldsV1 }) => !isEmptySet(fieldsV1));
 }
 
 /**

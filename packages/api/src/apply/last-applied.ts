@@ -15,8 +15,8 @@ import { isApiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
 import { findProblems } from "./check.ts";
 import { compare } from "./compare.ts";
+import { collectFieldPaths } from "./field-paths.ts";
 import { difference, type FieldSet, union } from "./field-set.ts";
-import { collectFieldPaths } from "./fields-of.ts";
 import { kindShape } from "./typed.ts";
 
 const ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";

@@ -3,6 +3,7 @@
  */
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
+import { collectFieldPaths } from "./field-paths.ts";
 import {
   difference,
   type FieldSet,
@@ -12,7 +13,6 @@ import {
   SELF,
   union,
 } from "./field-set.ts";
-import { collectFieldPaths } from "./fields-of.ts";
 import type { Steps } from "./steps.ts";
 import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 

@@ -59,8 +59,12 @@ export function readConfiguration(
  * fails while the object has one.
  * @param isFirst whether the object has no managed fields yet
  */
-export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
-  const problems = findProblems(kindShape(def), live, true);
+export function checkOwnable(
+  def: ResourceDefinition,
+  live: KubeObject,
+  { isFirst = false }: { isFirst?: boolean } = {},
+): void {
+  const problems = findProblems(kindShape(def), live, { allowsDuplicates: true });
   if (problems.length === 0) return;
   const object = describeObject(def, live as never);
   const first = `failed to create manager for existing fields: failed to convert new object (${object}) to smd typed`;

@@ -49,19 +49,24 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
     hasPath(fieldsV1, elements(IN_SCALE)),
   );
 
-  const kept: ManagerEntry[] = listManagers(object).flatMap((entry) => {
-    if (def.versions && !def.versions.find(entry.apiVersion)) return [];
+  const kept: ManagerEntry[] = [];
+  for (const entry of listManagers(object)) {
+    if (def.versions && !def.versions.find(entry.apiVersion)) continue;
     const owned = ownedPath(def, entry);
-    if (!owned) return [entry];
+    if (!owned) {
+      kept.push(entry);
+      continue;
+    }
 
     const at = owners.findIndex((owner) => isSame(owner, entry));
     if (at >= 0) {
       owners.splice(at, 1);
-      return [entry];
+      kept.push(entry);
+      continue;
     }
     const fieldsV1 = difference(entry.fieldsV1, toFieldSet(owned));
-    return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
-  });
+    if (!isEmptySet(fieldsV1)) kept.push({ ...entry, fieldsV1 });
+  }
 
   const apiVersion = groupVersion(def.group, def.version);
   const moved = owners.map(({ time: _, ...owner }) => ({

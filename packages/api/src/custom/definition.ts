@@ -121,13 +121,9 @@ function customDefinition(
   const lazy = schemas.get(`${spec.group}/${version.name}`)!;
   const hasStatus = version.subresources?.status !== undefined;
   const { scale } = lazy;
-  const type = resourceType(
-    spec.group,
-    version.name,
-    names.plural,
-    names.kind,
-    spec.scope === "Namespaced",
-  );
+  const type = resourceType(spec.group, version.name, names.plural, names.kind, {
+    namespaced: spec.scope === "Namespaced",
+  });
 
   const definition = defineResource(type, {
     singular: names.singular ?? names.kind.toLowerCase(),

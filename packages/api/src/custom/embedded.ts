@@ -103,7 +103,7 @@ function isString(value: unknown, field: string, errors: FieldErrors): value is 
  * Returns the errors in a name or a name prefix. A prefix may be "." or "..", because more
  * characters follow it.
  */
-const nameErrors = (name: string, isPrefix: boolean): string[] =>
+const nameErrors = (name: string, { isPrefix }: { isPrefix: boolean }): string[] =>
   pathSegmentErrors(isPrefix ? `${name}x` : name);
 
 /**

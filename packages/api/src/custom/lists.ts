@@ -55,7 +55,9 @@ function uniqueItems(
 
 function pickKeys(item: unknown, keys: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(
-    keys.flatMap((key) => (isObject(item) && item[key] !== undefined ? [[key, item[key]]] : [])),
+    keys
+      .map((key) => [key, isObject(item) ? item[key] : undefined])
+      .filter(([, value]) => value !== undefined),
   );
 }
 

@@ -21,17 +21,20 @@ export function pruneObject(
   tree: Record<string, unknown>,
   keepsNulls = false,
 ): ConformResult {
-  const pruner = new Pruner(keepsNulls, true);
-  pruner.resource(schema, tree, false);
+  const pruner = new Pruner({ keepsNulls, prunesMetadata: true });
+  pruner.resource(schema, tree, "prune");
   return pruner;
 }
 
 /** Like `pruneObject`, for a nested value. The metadata of embedded resources is left unchanged. */
 export function pruneValue(schema: Structural, value: unknown): ConformResult {
-  const pruner = new Pruner(false, false);
-  pruner.value(schema, value, false);
+  const pruner = new Pruner({ keepsNulls: false, prunesMetadata: false });
+  pruner.value(schema, value, "prune");
   return pruner;
 }
+
+/** What happens to the fields of a value that its schema doesn't name. */
+type UnknownFields = "keep" | "prune";
 
 /**
  * Prunes values with regard to x-kubernetes-preserve-unknown-fields (upstream: schema/pruning). It
@@ -49,7 +52,7 @@ class Pruner implements ConformResult {
   private readonly keepsNulls: boolean;
   private readonly prunesMetadata: boolean;
 
-  constructor(keepsNulls: boolean, prunesMetadata: boolean) {
+  constructor({ keepsNulls, prunesMetadata }: { keepsNulls: boolean; prunesMetadata: boolean }) {
     this.keepsNulls = keepsNulls;
     this.prunesMetadata = prunesMetadata;
   }
@@ -59,7 +62,7 @@ class Pruner implements ConformResult {
   }
 
   /** Prunes the object itself, or a resource that is embedded in it. */
-  resource(schema: Structural, tree: Record<string, unknown>, preserved: boolean): void {
+  resource(schema: Structural, tree: Record<string, unknown>, inherited: UnknownFields): void {
     const { metadata } = tree;
     if (metadata === null && this.path.length > 0 && !this.keepsNulls) {
       tree["metadata"] = {};
@@ -80,7 +83,7 @@ class Pruner implements ConformResult {
         }
       }
     }
-    this.object(schema, tree, preserved, true);
+    this.object(schema, tree, inherited, "resource");
   }
 
   /**
@@ -90,15 +93,15 @@ class Pruner implements ConformResult {
   private object(
     schema: Structural | undefined,
     tree: Record<string, unknown>,
-    preserved: boolean,
-    isResource: boolean,
+    inherited: UnknownFields,
+    kind: "resource" | "plain",
   ): void {
     if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
-    const keeps = preserved || schema?.preserve === true;
+    const keeps = inherited === "keep" || schema?.preserve === true;
 
     for (const name of Object.keys(tree)) {
       this.keys++;
-      if (isResource && TYPE_FIELDS.has(name)) continue;
+      if (kind === "resource" && TYPE_FIELDS.has(name)) continue;
 
       this.path.push(name);
       const member = schema && getMember(schema, name);
@@ -111,7 +114,7 @@ class Pruner implements ConformResult {
       ) {
         delete tree[name];
       } else if (member || schema?.additional !== undefined) {
-        this.value(member, tree[name], false);
+        this.value(member, tree[name], "prune");
       } else {
         this.count(tree[name]);
         if (!keeps) {
@@ -123,21 +126,21 @@ class Pruner implements ConformResult {
     }
   }
 
-  value(schema: Structural | undefined, value: unknown, preserved: boolean): void {
-    const keeps = preserved || schema?.preserve === true;
-    if (!schema && keeps) {
+  value(schema: Structural | undefined, value: unknown, inherited: UnknownFields): void {
+    const unknownFields = schema?.preserve === true ? "keep" : inherited;
+    if (!schema && unknownFields === "keep") {
       this.count(value);
     } else if (Array.isArray(value)) {
       for (const [index, item] of value.entries()) {
         this.path.push(index);
-        this.value(schema?.items, item, keeps);
+        this.value(schema?.items, item, unknownFields);
         this.path.pop();
       }
     } else if (isObject(value)) {
       if (schema?.embedded && this.prunesMetadata) {
-        this.resource(schema, value, keeps);
+        this.resource(schema, value, unknownFields);
       } else {
-        this.object(schema, value, keeps, schema?.embedded === true);
+        this.object(schema, value, unknownFields, schema?.embedded === true ? "resource" : "plain");
       }
     }
   }

@@ -26,7 +26,7 @@ export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] 
   );
   const pick = (version: CrdVersion | undefined, names: readonly (typeof SHARED)[number][]) =>
     Object.fromEntries(
-      names.flatMap((name) => (version?.[name] === undefined ? [] : [[name, version[name]]])),
+      names.map((name) => [name, version?.[name]]).filter(([, value]) => value !== undefined),
     );
   const hasStatus = ({ subresources }: CrdVersion) => subresources?.status !== undefined;
   const perVersion = SHARED.filter((name) => !common.includes(name));
@@ -44,10 +44,12 @@ export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] 
 export const schemaPaths = (
   crd: CustomResourceDefinition,
 ): { path: string; schema: JsonSchema }[] =>
-  checkedParts(crd).flatMap(({ at, parts }) => {
-    const schema = parts.schema?.openAPIV3Schema as JsonSchema | undefined;
-    return schema ? [{ path: schemaPath(at), schema }] : [];
-  });
+  checkedParts(crd)
+    .filter(({ parts }) => parts.schema?.openAPIV3Schema)
+    .map(({ at, parts }) => ({
+      path: schemaPath(at),
+      schema: parts.schema?.openAPIV3Schema as JsonSchema,
+    }));
 
 export const schemaPath = (at: string): string =>
   `${at}.${at === "spec" ? "validation" : "schema"}.openAPIV3Schema`;

@@ -9,21 +9,28 @@ import { getMember, type Structural } from "./structural.ts";
 const MAX_FIELDS = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
 
+/** A path names no field of the schema. The message is upstream's. */
+class InvalidPathError extends Error {}
+
+interface ResolvedPath {
+  /** The segments of the path, such as ["spec", "image"] for `.spec.image`. */
+  names: string[];
+  found: Structural;
+}
+
 /**
- * Returns the segments of a path, such as ["spec", "image"] for `.spec.image`, or the reason why it
- * doesn't resolve.
+ * Finds the field that a path names in a schema.
+ * @throws InvalidPathError
  */
-function resolvePath(
-  schema: Structural,
-  path: string,
-): { names: string[]; found: Structural } | string {
+function resolvePath(schema: Structural, path: string): ResolvedPath {
   const [before, ...names] = path.split(".");
-  if (before !== "") return `expected [ or . but got: ${before}`;
-  if (/[[\]]/.test(path)) return "array notation is not allowed";
-  if (names.some((name) => name === "")) return "unexpected end of JSON path";
+  if (before !== "") throw new InvalidPathError(`expected [ or . but got: ${before}`);
+  if (/[[\]]/.test(path)) throw new InvalidPathError("array notation is not allowed");
+  if (names.some((name) => name === "")) throw new InvalidPathError("unexpected end of JSON path");
   let found: Structural | undefined = schema;
   for (const name of names) found = found && getMember(found, name);
-  return found ? { names, found } : "does not refer to a valid field";
+  if (!found) throw new InvalidPathError("does not refer to a valid field");
+  return { names, found };
 }
 
 export function validateSelectableFields(
@@ -39,9 +46,12 @@ export function validateSelectableFields(
       errors.required(at);
       continue;
     }
-    const resolved = resolvePath(schema, jsonPath);
-    if (typeof resolved === "string") {
-      errors.invalid(at, jsonPath, `is an invalid path: ${resolved}`);
+    let resolved: ResolvedPath;
+    try {
+      resolved = resolvePath(schema, jsonPath);
+    } catch (error) {
+      if (!(error instanceof InvalidPathError)) throw error;
+      errors.invalid(at, jsonPath, `is an invalid path: ${error.message}`);
       continue;
     }
     if (resolved.names[0] === "metadata") {

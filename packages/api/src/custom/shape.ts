@@ -12,17 +12,19 @@ const SCALARS: Record<string, ScalarShape> = {
 };
 const ANY: Shape = { kind: "any", atomic: false };
 
-/**
- * @param root whether this is the schema of the whole object, whose metadata has the same shape in
- *   all kinds
- */
-export function customShape(schema: Structural, root = true): Shape {
+/** Returns the shape of a whole object, whose metadata has the same shape in all kinds. */
+export const customShape = (schema: Structural): Shape => buildShape(schema, { root: true });
+
+/** Returns the shape of a value inside an object. */
+const nestedShape = (schema: Structural): Shape => buildShape(schema, { root: false });
+
+function buildShape(schema: Structural, { root }: { root: boolean }): Shape {
   if (schema.type === "array") return listShape(schema);
   if (schema.type !== "object") return scalarShape(schema);
   const { properties, additional } = schema;
   const atomic = schema.mapType === "atomic";
   if (properties.size === 0 && typeof additional === "object") {
-    return { kind: "map", item: customShape(additional, false), atomic };
+    return { kind: "map", item: nestedShape(additional), atomic };
   }
   const members = new Map<string, Shape | undefined>();
   return {
@@ -43,7 +45,7 @@ function scalarShape(schema: Structural): Shape {
 }
 
 function listShape({ items, listType, mapKeys }: Structural): Shape {
-  const item = items ? customShape(items, false) : ANY;
+  const item = items ? nestedShape(items) : ANY;
   if (listType === "set") return { kind: "set", item };
   if (listType !== "map" || !items) return { kind: "list", item };
   return {
@@ -62,8 +64,8 @@ function getMemberShape(schema: Structural, name: string, root: boolean): Shape 
     if (name === "apiVersion" || name === "kind") return TYPE_META;
   }
   const property = schema.properties.get(name);
-  if (property) return customShape(property, false);
-  if (typeof schema.additional === "object") return customShape(schema.additional, false);
+  if (property) return nestedShape(property);
+  if (typeof schema.additional === "object") return nestedShape(schema.additional);
   // A schema without properties describes no members, so it allows them all. Pruning removes them
   // later.
   return schema.preserve || schema.additional === true || schema.properties.size === 0

@@ -51,9 +51,10 @@ function step(node: Node, values: unknown[], options: FindOptions): unknown[] {
 }
 
 function field(name: string, values: unknown[], { strict }: FindOptions): unknown[] {
-  const found = values.flatMap((value) =>
-    isObject(value) && Object.hasOwn(value, name) ? [value[name]] : [],
-  );
+  const found = values
+    .filter(isObject)
+    .filter((value) => Object.hasOwn(value, name))
+    .map((value) => value[name]);
   if (found.length === 0 && strict && values.length > 0) throw new Error(`${name} is not found`);
   return found;
 }

@@ -98,16 +98,13 @@ function withCanonicalNames(type: StructType, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item) => withCanonicalNames(type, item));
   if (!isObject(value)) return value;
   const fields = [...type.fields.values()];
-  const members = Object.entries(value).flatMap(([name, member]) => {
+  const members: [string, unknown][] = [];
+  for (const [name, member] of Object.entries(value)) {
     const field = fields.find(({ json }) => json.toLowerCase() === name.toLowerCase());
-    return field
-      ? [
-          [
-            field.json,
-            field.ref === undefined ? member : withCanonicalNames(getStruct(field.ref), member),
-          ],
-        ]
-      : [];
-  });
+    if (!field) continue;
+    const canonical =
+      field.ref === undefined ? member : withCanonicalNames(getStruct(field.ref), member);
+    members.push([field.json, canonical]);
+  }
   return Object.fromEntries(members);
 }

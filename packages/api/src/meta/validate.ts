@@ -24,8 +24,8 @@ export type MetaRules = Pick<ResourceDefinition, "namespaced"> & {
   readonly strategy: Pick<ResourceDefinition["strategy"], "nameErrors">;
 };
 
-export const subdomainName = (name: string, prefix: boolean): string[] =>
-  dns1123SubdomainErrors(asPrefix(name, prefix));
+export const subdomainName = (name: string, { isPrefix }: { isPrefix: boolean }): string[] =>
+  dns1123SubdomainErrors(isPrefix ? asPrefix(name) : name);
 
 export function validateMeta(rules: MetaRules, meta: ObjectMeta, errors: FieldErrors): void {
   const nameErrors = rules.strategy.nameErrors ?? subdomainName;
@@ -33,13 +33,13 @@ export function validateMeta(rules: MetaRules, meta: ObjectMeta, errors: FieldEr
     errors.invalidEach(
       "metadata.generateName",
       meta.generateName,
-      nameErrors(meta.generateName, true),
+      nameErrors(meta.generateName, { isPrefix: true }),
     );
   }
   if (!meta.name) {
     errors.required("metadata.name", "name or generateName is required");
   } else {
-    errors.invalidEach("metadata.name", meta.name, nameErrors(meta.name, false));
+    errors.invalidEach("metadata.name", meta.name, nameErrors(meta.name, { isPrefix: false }));
   }
   if (rules.namespaced) {
     if (!meta.namespace) {

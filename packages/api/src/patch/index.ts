@@ -148,9 +148,9 @@ function listFieldProblems(text: string, type: PatchType, parsed: unknown): stri
   if (type !== "json") return duplicateMembers(text).map((path) => `duplicate field "${path}"`);
   const operations = Array.isArray(parsed) ? parsed : [];
   const unknown = operations.flatMap((operation, index) =>
-    Object.keys(operation ?? {}).flatMap((field) =>
-      OPERATION_FIELDS.has(field) ? [] : [`[${index}].${field}`],
-    ),
+    Object.keys(operation ?? {})
+      .filter((field) => !OPERATION_FIELDS.has(field))
+      .map((field) => `[${index}].${field}`),
   );
   return fieldProblems(text, unknown.slice(0, MAX_PROBLEMS)).map(
     (problem) => `json patch ${problem}`,

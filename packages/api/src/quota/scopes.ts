@@ -79,7 +79,7 @@ function claimInScope(
 export function listAttributesClasses({ spec, status }: PersistentVolumeClaim): string[] {
   const target = status?.modifyVolumeStatus?.targetVolumeAttributesClassName;
   const named = [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, target];
-  return [...new Set(named.flatMap((name) => name || []))];
+  return [...new Set(named.filter((name): name is string => Boolean(name)))];
 }
 
 const OPERATORS: Record<string, SelectorOperator> = {

@@ -11,14 +11,15 @@ interface ClaimName {
  * controller.
  */
 export function listClaimNames(pod: Pod): ClaimName[] {
-  return (pod.spec?.volumes ?? []).flatMap(
-    ({ name, persistentVolumeClaim, ephemeral }): ClaimName[] => {
-      if (persistentVolumeClaim) {
-        return [{ name: persistentVolumeClaim.claimName, ephemeral: false }];
-      }
-      return ephemeral ? [{ name: `${pod.metadata.name}-${name}`, ephemeral: true }] : [];
-    },
-  );
+  const names: ClaimName[] = [];
+  for (const { name, persistentVolumeClaim, ephemeral } of pod.spec?.volumes ?? []) {
+    if (persistentVolumeClaim) {
+      names.push({ name: persistentVolumeClaim.claimName, ephemeral: false });
+    } else if (ephemeral) {
+      names.push({ name: `${pod.metadata.name}-${name}`, ephemeral: true });
+    }
+  }
+  return names;
 }
 
 export interface PodClaims {
@@ -27,22 +28,34 @@ export interface PodClaims {
   waiting: PersistentVolumeClaim[];
 }
 
-/** Returns the pod's claims, or upstream's message for why the pod cannot run on any node yet. */
-export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
+/** A pod cannot run on any node yet because of its claims. The message is upstream's. */
+export class UnusableClaimError extends Error {}
+
+/**
+ * Returns the pod's claims.
+ * @throws UnusableClaimError
+ */
+export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;
 
   for (const { name, ephemeral } of listClaimNames(pod)) {
     const claim = catalog.claim(pod.metadata.namespace!, name);
     if (!claim) {
-      return ephemeral
-        ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
-        : `persistentvolumeclaim "${name}" not found`;
+      throw new UnusableClaimError(
+        ephemeral
+          ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
+          : `persistentvolumeclaim "${name}" not found`,
+      );
     }
     if (claim.status?.phase === "Lost") {
-      return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName ?? ""}"`;
+      throw new UnusableClaimError(
+        `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName ?? ""}"`,
+      );
     }
-    if (claim.metadata.deletionTimestamp) return `persistentvolumeclaim "${name}" is being deleted`;
+    if (claim.metadata.deletionTimestamp) {
+      throw new UnusableClaimError(`persistentvolumeclaim "${name}" is being deleted`);
+    }
 
     if (
       ephemeral &&
@@ -51,7 +64,9 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
       )
     ) {
       const { namespace } = pod.metadata;
-      return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
+      throw new UnusableClaimError(
+        `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
+      );
     }
 
     if (isBound(claim)) {
@@ -63,7 +78,8 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
     }
   }
 
-  return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;
+  if (immediate) throw new UnusableClaimError("pod has unbound immediate PersistentVolumeClaims");
+  return claims;
 }
 
 function waitsForFirstConsumer(claim: PersistentVolumeClaim, catalog: VolumeCatalog): boolean {

@@ -150,10 +150,12 @@ export function listHostPorts(pod: Pod): HostPort[] {
     ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always"),
   ];
   return containers.flatMap((c) =>
-    (c.ports ?? []).flatMap((p) =>
-      p.hostPort
-        ? [{ ip: p.hostIP || "0.0.0.0", protocol: p.protocol ?? "TCP", port: p.hostPort }]
-        : [],
-    ),
+    (c.ports ?? [])
+      .filter((p) => p.hostPort)
+      .map((p) => ({
+        ip: p.hostIP || "0.0.0.0",
+        protocol: p.protocol ?? "TCP",
+        port: p.hostPort!,
+      })),
   );
 }

@@ -113,9 +113,13 @@ export interface Plugin<L extends Listers = Listers> {
 
 export const MAX_SCORE = 100;
 
-export const reject = (reason: string, unresolvable = false): Rejection => ({
+/** Rejects a node for a reason that preempting other pods might remove. */
+export const reject = (reason: string): Rejection => ({ reasons: [reason], unresolvable: false });
+
+/** Rejects a node for a reason that preempting other pods cannot remove. */
+export const rejectUnresolvable = (reason: string): Rejection => ({
   reasons: [reason],
-  unresolvable,
+  unresolvable: true,
 });
 
 /** Scales the scores so that the highest becomes 100. */

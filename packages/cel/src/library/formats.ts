@@ -54,9 +54,9 @@ const CHECKS: Record<string, Check> = {
   dns1123Subdomain: dns1123SubdomainErrors,
   dns1035Label: dns1035LabelErrors,
   qualifiedName: qualifiedNameErrors,
-  dns1123LabelPrefix: (text) => dns1123LabelErrors(asPrefix(text, true)),
-  dns1123SubdomainPrefix: (text) => dns1123SubdomainErrors(asPrefix(text, true)),
-  dns1035LabelPrefix: (text) => dns1035LabelErrors(asPrefix(text, true)),
+  dns1123LabelPrefix: (text) => dns1123LabelErrors(asPrefix(text)),
+  dns1123SubdomainPrefix: (text) => dns1123SubdomainErrors(asPrefix(text)),
+  dns1035LabelPrefix: (text) => dns1035LabelErrors(asPrefix(text)),
   labelValue: labelValueErrors,
   uri: (text) => (isUrl(text) ? [] : [`parse ${JSON.stringify(text)}: invalid URI for request`]),
   uuid: matching(

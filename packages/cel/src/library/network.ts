@@ -56,23 +56,27 @@ function parseAddress(text: string): Address | undefined {
   return { family: ip.bits === 32 ? 4 : 6, bits: ip.value };
 }
 
-/** Returns the range, or an error message of Go's netip. */
-function readCidr(text: string): CidrValue | string {
+const PREFIX_LENGTH = /^(0|[1-9]\d{0,2})$/;
+
+/** Parses a range such as "10.0.0.0/8". Returns undefined if it is invalid. */
+function parseCidr(text: string): CidrValue | undefined {
+  const slash = text.lastIndexOf("/");
+  if (slash < 0) return undefined;
+  const address = parseAddress(text.slice(0, slash));
+  const length = text.slice(slash + 1);
+  if (!address || !PREFIX_LENGTH.test(length) || Number(length) > width(address)) return undefined;
+  return new CidrValue(address, Number(length));
+}
+
+/** Returns the message of Go's netip for a range that `parseCidr` has rejected. */
+function explainInvalidCidr(text: string): string {
   const slash = text.lastIndexOf("/");
   if (slash < 0) return "no '/'";
   const address = text.slice(0, slash);
   const length = text.slice(slash + 1);
-  const ip = parseAddress(address);
-  if (!ip) return `ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
-  if (!/^(0|[1-9]\d{0,2})$/.test(length)) return `bad bits after slash: ${JSON.stringify(length)}`;
-  return Number(length) > width(ip)
-    ? "prefix length out of range"
-    : new CidrValue(ip, Number(length));
-}
-
-function parseCidr(text: string): CidrValue | undefined {
-  const range = readCidr(text);
-  return typeof range === "string" ? undefined : range;
+  if (!parseAddress(address)) return `ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
+  if (!PREFIX_LENGTH.test(length)) return `bad bits after slash: ${JSON.stringify(length)}`;
+  return "prefix length out of range";
 }
 
 function ip(text: string): IpValue {
@@ -93,10 +97,11 @@ function ip(text: string): IpValue {
 }
 
 function cidr(text: string): CidrValue {
-  const range = readCidr(text);
-  if (typeof range !== "string") return range;
+  const range = parseCidr(text);
+  if (range) return range;
+  const problem = explainInvalidCidr(text);
   throw new EvaluationError(
-    `network address parse error during conversion from string: netip.ParsePrefix(${JSON.stringify(text)}): ${range}`,
+    `network address parse error during conversion from string: netip.ParsePrefix(${JSON.stringify(text)}): ${problem}`,
   );
 }
 

@@ -57,8 +57,9 @@ export const OPTIONALS: Library = [
 
 function unwrapped(list: ListValue): ListValue {
   return new ArrayList(
-    [...list].flatMap((item) =>
-      item instanceof Optional && item.value !== undefined ? [item.value] : [],
-    ),
+    [...list]
+      .filter((item) => item instanceof Optional)
+      .map((item) => item.value)
+      .filter((value) => value !== undefined),
   );
 }

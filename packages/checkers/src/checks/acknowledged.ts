@@ -65,9 +65,11 @@ function checkWrites(
  * invoked.
  */
 function checkRealTime(operations: readonly KvOperation[]): string | undefined {
-  const completed = operations.flatMap((o) =>
-    o.output?.revision === undefined ? [] : [{ ...o, revision: o.output.revision }],
-  );
+  const completed = operations
+    .map((o) =>
+      o.output?.revision === undefined ? undefined : { ...o, revision: o.output.revision },
+    )
+    .filter((o) => o !== undefined);
   const byCall = [...completed].sort((a, b) => a.call - b.call);
   const byReturn = [...completed].sort((a, b) => a.return - b.return);
   let newest: (typeof completed)[number] | undefined;
@@ -109,22 +111,24 @@ export function resolveIndeterminate(
   const mayHide = (steps: readonly KvStep[]) =>
     steps.some((s) => s.kind === "delete") && !steps.some((s) => s.kind === "put");
 
-  return operations.flatMap((o): KvOperation[] => {
-    if (o.output !== undefined) return [o];
-    const { input } = o;
-    if (input.kind === "get") return [];
-    if (input.kind === "delete") return [o];
-    if (input.kind === "put") {
-      const revision = found([input]);
-      return revision === undefined ? [] : [{ ...o, output: { kind: "put", revision } }];
-    }
+  return operations
+    .map((o): KvOperation | undefined => {
+      if (o.output !== undefined) return o;
+      const { input } = o;
+      if (input.kind === "get") return undefined;
+      if (input.kind === "delete") return o;
+      if (input.kind === "put") {
+        const revision = found([input]);
+        return revision === undefined ? undefined : { ...o, output: { kind: "put", revision } };
+      }
 
-    for (const succeeded of [true, false]) {
-      const revision = found(succeeded ? input.success : input.failure);
-      if (revision !== undefined) return [{ ...o, output: { kind: "txn", succeeded, revision } }];
-    }
-    return mayHide(input.success) || mayHide(input.failure) ? [o] : [];
-  });
+      for (const succeeded of [true, false]) {
+        const revision = found(succeeded ? input.success : input.failure);
+        if (revision !== undefined) return { ...o, output: { kind: "txn", succeeded, revision } };
+      }
+      return mayHide(input.success) || mayHide(input.failure) ? o : undefined;
+    })
+    .filter((o) => o !== undefined);
 }
 
 const listSteps = (input: KvInput): readonly KvStep[] =>

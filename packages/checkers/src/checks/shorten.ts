@@ -76,11 +76,13 @@ const isViolation = (operations: readonly KvOperation[]): boolean =>
  */
 function firstViolation(operations: readonly KvOperation[]): readonly KvOperation[] {
   const until = (end: number) =>
-    operations.flatMap((operation): KvOperation[] => {
-      if (operation.return <= end) return [operation];
-      if (operation.call > end || operation.input.kind === "get") return [];
-      return [{ ...operation, return: Number.POSITIVE_INFINITY, output: undefined }];
-    });
+    operations
+      .map((operation): KvOperation | undefined => {
+        if (operation.return <= end) return operation;
+        if (operation.call > end || operation.input.kind === "get") return undefined;
+        return { ...operation, return: Number.POSITIVE_INFINITY, output: undefined };
+      })
+      .filter((operation) => operation !== undefined);
   const ends = operations.map((operation) => operation.return).filter(Number.isFinite);
   ends.sort((a, b) => a - b);
   let low = 0;
@@ -173,27 +175,25 @@ function listObservations({ input, output }: KvOperation): Observation[] {
   if (output?.kind !== "txn") return input.compare.map(({ key }) => ({ key, kind: "other" }));
 
   const steps = output.succeeded ? input.success : input.failure;
-  const read = steps.flatMap((step, i) => {
+  const read: Observation[] = [];
+  for (const [i, step] of steps.entries()) {
     const response = output.responses?.[i];
-    return step.kind === "get" && response?.kind === "get"
-      ? [toObservation(step.key, response)]
-      : [];
-  });
+    if (step.kind === "get" && response?.kind === "get") {
+      read.push(toObservation(step.key, response));
+    }
+  }
 
-  const compared = input.compare.flatMap(
-    ({ key, target, result = "equal", operand }): Observation[] => {
-      // A failed comparison adds no information if the transaction has read the key.
-      if (!output.succeeded) {
-        return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
-      }
-      if (result !== "equal") return [{ key, kind: "other" }];
-      if (target === "value") return [{ key, value: String(operand), kind: "present" }];
-      if (operand === 0) return [{ key, kind: "absent" }];
+  const compared = input.compare
+    // A failed comparison adds no information if the transaction has read the key.
+    .filter(({ key }) => output.succeeded || !read.some((observation) => observation.key === key))
+    .map(({ key, target, result = "equal", operand }): Observation => {
+      if (!output.succeeded || result !== "equal") return { key, kind: "other" };
+      if (target === "value") return { key, value: String(operand), kind: "present" };
+      if (operand === 0) return { key, kind: "absent" };
       return target === "mod"
-        ? [{ key, mod: Number(operand), kind: "present" }]
-        : [{ key, kind: "other" }];
-    },
-  );
+        ? { key, mod: Number(operand), kind: "present" }
+        : { key, kind: "other" };
+    });
 
   return [...read, ...compared];
 }

@@ -75,13 +75,15 @@ function findBlindClients(dequeues: History, acknowledged: History): Anomaly[] {
   const messages = new Set(acknowledged.map(({ value }) => value));
   const finals = dequeues.filter((dequeue) => dequeue.final && isOk(dequeue));
 
-  return [...groupBy(finals, ({ client }) => client)].flatMap(([client, own]): Anomaly[] => {
+  const anomalies: Anomaly[] = [];
+  for (const [client, own] of groupBy(finals, ({ client }) => client)) {
     const last = own.at(-1);
-    if (last?.value !== null) return [];
+    if (last?.value !== null) continue;
     const later = finals.filter(
       ({ value, invokedMs }) => messages.has(value) && invokedMs >= last.completedMs,
     );
     const summary = `${client} did not converge (${countWas(later.length, "message")} delivered after it had found the queue empty)`;
-    return later.length > 0 ? [{ kind: "diverged", summary, operations: [last] }] : [];
-  });
+    if (later.length > 0) anomalies.push({ kind: "diverged", summary, operations: [last] });
+  }
+  return anomalies;
 }

@@ -118,12 +118,15 @@ function staleReadsOfKey(
     [null, -Infinity],
     ...writes.map((write) => [writtenBy(write), write.completedMs] as const),
   ]);
-  return operations.filter(isOkRead).flatMap((read) => {
-    const writtenMs = writtenByMs.get(read.value) ?? Infinity;
-    const missed =
-      firstCompleted[partitionPoint(writes, ({ invokedMs }) => invokedMs <= writtenMs)];
-    return missed && missed.completedMs < read.invokedMs ? [{ read, missed }] : [];
-  });
+  return operations
+    .filter(isOkRead)
+    .map((read) => {
+      const writtenMs = writtenByMs.get(read.value) ?? Infinity;
+      const missed =
+        firstCompleted[partitionPoint(writes, ({ invokedMs }) => invokedMs <= writtenMs)];
+      return missed && missed.completedMs < read.invokedMs ? { read, missed } : undefined;
+    })
+    .filter((stale) => stale !== undefined);
 }
 
 /**

@@ -58,7 +58,9 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
         ref: ref(type, options.namespace, name, options.subresource),
         resourceVersion: options.resourceVersion ?? "",
       };
-      return one<Stored<T>>(callUnary(call, true, ApiService.get, request, options.signal));
+      return one<Stored<T>>(
+        callUnary(call, { idempotent: true }, ApiService.get, request, options.signal),
+      );
     },
     list: async <T>(type: ResourceType<T>, options: ListOptions = {}) => {
       const request = {
@@ -67,7 +69,13 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
         limit: options.limit ?? 0,
         continue: options.continue ?? "",
       };
-      const reply = await callUnary(call, true, ApiService.list, request, options.signal);
+      const reply = await callUnary(
+        call,
+        { idempotent: true },
+        ApiService.list,
+        request,
+        options.signal,
+      );
       const items = reply.items.map((bytes) => addTypeMeta(type, decode<Stored<T>>(bytes)));
       return {
         resourceVersion: reply.resourceVersion,
@@ -98,7 +106,15 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
         force: options.force ?? false,
         dryRun: [],
       };
-      return one(callUnary(call, patch.type !== "json", ApiService.patch, request, options.signal));
+      return one(
+        callUnary(
+          call,
+          { idempotent: patch.type !== "json" },
+          ApiService.patch,
+          request,
+          options.signal,
+        ),
+      );
     },
     createSubresource: <R>(
       type: ResourceType<unknown>,
@@ -114,18 +130,26 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
         dryRun: [],
         fieldValidation: "",
       };
-      return one<R>(callUnary(call, false, ApiService.create, request, options.signal));
+      return one<R>(
+        callUnary(call, { idempotent: false }, ApiService.create, request, options.signal),
+      );
     },
     delete: async (type, name, options = {}) => {
       const request = {
         ref: ref(type, options.namespace, name),
         options: encode(deleteBody(options)),
       };
-      await callUnary(call, true, ApiService.delete, request, options.signal);
+      await callUnary(call, { idempotent: true }, ApiService.delete, request, options.signal);
     },
     deleteCollection: async (type, options: DeleteOptions & ListOptions = {}) => {
       const request = { ...selection(type, options), options: encode(deleteBody(options)) };
-      await callUnary(call, true, ApiService.deleteCollection, request, options.signal);
+      await callUnary(
+        call,
+        { idempotent: true },
+        ApiService.deleteCollection,
+        request,
+        options.signal,
+      );
     },
     close: () => servers.close(),
   };
@@ -156,7 +180,13 @@ function write<T>(
     dryRun: [],
     fieldValidation: "",
   };
-  return callUnary(call, verb === "update", ApiService[verb], request, options.signal);
+  return callUnary(
+    call,
+    { idempotent: verb === "update" },
+    ApiService[verb],
+    request,
+    options.signal,
+  );
 }
 
 function ref(

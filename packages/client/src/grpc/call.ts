@@ -37,7 +37,7 @@ const HTTP_METHODS = new Map<unknown, string>([
  */
 export function callUnary<Q, R>(
   deps: CallDeps,
-  idempotent: boolean,
+  { idempotent }: { idempotent: boolean },
   method: UnaryMethod<Q, R>,
   request: Q,
   signal?: AbortSignal,

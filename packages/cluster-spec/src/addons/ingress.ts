@@ -38,7 +38,7 @@ export const GatewayClasses = resourceType(
   "v1",
   "gatewayclasses",
   "GatewayClass",
-  false,
+  { namespaced: false },
 );
 
 export const gatewayClass = {

@@ -81,6 +81,8 @@ async function describe(
     containerEventType: TYPES[kind],
     createdAt: nanos(atMs),
     podSandboxStatus: sandbox?.status,
-    containersStatuses: containers.flatMap((found) => found?.status ?? []),
+    containersStatuses: containers
+      .map((found) => found?.status)
+      .filter((status) => status !== undefined),
   };
 }

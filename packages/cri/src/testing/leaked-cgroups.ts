@@ -17,9 +17,9 @@ export function removeLeakedCgroups(root = "/sys/fs/cgroup"): void {
 }
 
 const subdirectories = (dir: string): string[] =>
-  readdirSync(dir, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? [join(dir, entry.name)] : [],
-  );
+  readdirSync(dir, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map((entry) => join(dir, entry.name));
 
 function removeEmpty(group: string): void {
   try {

@@ -45,10 +45,11 @@ export const containerStart: Rule<Pod> = {
   reads: [],
   explain(pod) {
     if (isPodTerminating(pod)) return [];
-    return containerStatuses(pod).flatMap(({ name, image, state }): Finding[] => {
+    const findings: Finding[] = [];
+    for (const { name, image, state } of containerStatuses(pod)) {
       const { reason = "", message = "" } = state?.waiting ?? {};
       const format = REASONS[reason];
-      if (!format) return [];
+      if (!format) continue;
       const evidence = [
         citeField(
           pod,
@@ -56,7 +57,8 @@ export const containerStart: Rule<Pod> = {
           [reason, message].filter(Boolean).join(": "),
         ),
       ];
-      return [{ severity: "problem", text: format(name, image), evidence }];
-    });
+      findings.push({ severity: "problem", text: format(name, image), evidence });
+    }
+    return findings;
   },
 };

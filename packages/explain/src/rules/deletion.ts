@@ -15,7 +15,9 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   const evidence = [citeField(object, "metadata.finalizers", object.metadata.finalizers)];
   const users = finalizer === CLAIM_FINALIZER ? listPodsUsingClaim(object, snapshot) : [];
   if (users.length > 0) {
-    const list = names(users.flatMap(({ metadata }) => metadata.name ?? []));
+    const list = names(
+      users.map(({ metadata }) => metadata.name).filter((name) => name !== undefined),
+    );
     return {
       severity: "waiting",
       text: {

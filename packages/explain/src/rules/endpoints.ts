@@ -44,7 +44,9 @@ export const endpoints: Rule<Service> = {
     }
 
     const ready = selected.filter(isPodReady);
-    const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
+    const readyNames = ready
+      .map(({ metadata }) => metadata.name)
+      .filter((name) => name !== undefined);
     const evidence = [citeField(service, "spec.selector", selector)];
     const finding: Finding =
       ready.length === 0
@@ -102,9 +104,10 @@ function noMatchingPods(
 
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const existingLabels = Object.keys(selector).flatMap((key) =>
-    pods.flatMap(({ metadata }) =>
-      metadata.labels?.[key] === undefined ? [] : [`${key}=${metadata.labels[key]}`],
-    ),
+    pods
+      .map(({ metadata }) => metadata.labels?.[key])
+      .filter((value) => value !== undefined)
+      .map((value) => `${key}=${value}`),
   );
   const known = [...new Set(existingLabels)].sort();
   return {

@@ -25,22 +25,24 @@ interface Missing {
  * messages.
  */
 function findMissingObjects(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
-  const waiting = containerStatuses(pod).flatMap(({ name, state }) => {
-    const { reason, message } = state?.waiting ?? {};
-    return message
-      ? [citeField(pod, `status.containerStatuses[${name}].state.waiting`, `${reason}: ${message}`)]
-      : [];
-  });
+  const waiting = containerStatuses(pod)
+    .filter(({ state }) => state?.waiting?.message)
+    .map(({ name, state }) => {
+      const { reason, message } = state?.waiting ?? {};
+      const path = `status.containerStatuses[${name}].state.waiting`;
+      return citeField(pod, path, `${reason}: ${message}`);
+    });
   const starting = containerStatuses(pod).some(({ state }) => state?.waiting);
   const mounts = starting
     ? snapshot.events(pod).filter(({ reason }) => reason === "FailedMount")
     : [];
-  const found = [...waiting, ...mounts.map(citeEvent)].flatMap((evidence): Missing[] => {
+  const found: Missing[] = [];
+  for (const evidence of [...waiting, ...mounts.map(citeEvent)]) {
     const [, kind = "", name = ""] =
       /\b(configmap|secret) "([^"]+)" not found/.exec(evidence.text) ?? [];
     const type = KINDS[kind];
-    return type ? [{ type, name, evidence }] : [];
-  });
+    if (type) found.push({ type, name, evidence });
+  }
   return [
     ...new Map(found.toReversed().map((one) => [`${one.type.kind} ${one.name}`, one])).values(),
   ];

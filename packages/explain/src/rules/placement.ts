@@ -39,7 +39,8 @@ export const placement: Rule<Pod> = {
     const failures = others.map((node) => findFitFailure(pod, node, snapshot));
     const feasible = others
       .filter((_, i) => !failures[i])
-      .flatMap(({ metadata }) => metadata.name ?? []);
+      .map(({ metadata }) => metadata.name)
+      .filter((name) => name !== undefined);
     const rest: Finding = {
       severity: "fact",
       text: {

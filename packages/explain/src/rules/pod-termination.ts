@@ -32,9 +32,9 @@ export const podTermination: Rule<Pod> = {
       ];
     }
 
-    const codes = containerStatuses(pod).flatMap(({ name, state }) =>
-      state?.terminated?.exitCode ? [`${name}: ${state.terminated.exitCode}`] : [],
-    );
+    const codes = containerStatuses(pod)
+      .filter(({ state }) => state?.terminated?.exitCode)
+      .map(({ name, state }) => `${name}: ${state?.terminated?.exitCode}`);
     const text = {
       en: `It has failed, and will not be restarted. Exit codes: ${codes.join(", ") || "unknown"}.`,
       es: `Ha fallado, y no se reiniciará. Códigos de salida: ${codes.join(", ") || "desconocidos"}.`,

@@ -48,24 +48,24 @@ function initializing(pod: Pod): Finding[] {
 }
 
 function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
-  return (pod.status?.containerStatuses ?? []).flatMap(({ name, ready, state }): Finding[] => {
-    if (ready) return [];
+  const findings: Finding[] = [];
+  for (const { name, ready, state } of pod.status?.containerStatuses ?? []) {
+    if (ready) continue;
     const path = `status.containerStatuses[${name}]`;
     if (state?.waiting?.reason === "ContainerCreating") {
       const text = {
         en: `Container "${name}" is being created.`,
         es: `Se está creando el contenedor "${name}".`,
       };
-      return [
-        {
-          severity: "waiting",
-          text,
-          evidence: [citeField(pod, `${path}.state.waiting.reason`, "ContainerCreating")],
-        },
-      ];
+      findings.push({
+        severity: "waiting",
+        text,
+        evidence: [citeField(pod, `${path}.state.waiting.reason`, "ContainerCreating")],
+      });
+      continue;
     }
 
-    if (!state?.running) return [];
+    if (!state?.running) continue;
     const failed = snapshot
       .events(pod)
       .find(
@@ -84,14 +84,13 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
         };
 
-    return [
-      {
-        severity: failed ? "problem" : "waiting",
-        text,
-        evidence: [failed ? citeEvent(failed) : citeField(pod, `${path}.ready`, false)],
-      },
-    ];
-  });
+    findings.push({
+      severity: failed ? "problem" : "waiting",
+      text,
+      evidence: [failed ? citeEvent(failed) : citeField(pod, `${path}.ready`, false)],
+    });
+  }
+  return findings;
 }
 
 function unmetReadinessGates(pod: Pod): Finding[] {

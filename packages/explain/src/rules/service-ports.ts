@@ -59,24 +59,19 @@ function listenersAt(
   target: string | number,
   snapshot: ClusterSnapshot,
 ): Listener[] {
-  return pods
-    .filter((pod) => isPodReady(pod) && !pod.spec?.hostNetwork)
-    .flatMap((pod): Listener[] => {
-      const sockets = snapshot.one(PodSockets, pod.metadata.name, pod.metadata.namespace)?.status
-        .ports;
-      const port = resolvePortNumber(pod, target);
-      if (!sockets || port === undefined) return [];
-      const found = sockets.find((one) => one.port === port);
-      const state = !found ? "not-listening" : found.loopbackOnly ? "loopback-only" : "listening";
-      return [
-        {
-          pod: pod.metadata.name!,
-          port,
-          state,
-          open: sockets.flatMap((one) => (one.loopbackOnly ? [] : one.port)),
-        },
-      ];
-    });
+  const listeners: Listener[] = [];
+  for (const pod of pods) {
+    if (!isPodReady(pod) || pod.spec?.hostNetwork) continue;
+    const sockets = snapshot.one(PodSockets, pod.metadata.name, pod.metadata.namespace)?.status
+      .ports;
+    const port = resolvePortNumber(pod, target);
+    if (!sockets || port === undefined) continue;
+    const found = sockets.find((one) => one.port === port);
+    const state = !found ? "not-listening" : found.loopbackOnly ? "loopback-only" : "listening";
+    const open = sockets.filter((one) => !one.loopbackOnly).map((one) => one.port);
+    listeners.push({ pod: pod.metadata.name!, port, state, open });
+  }
+  return listeners;
 }
 
 function notListeningFindings(

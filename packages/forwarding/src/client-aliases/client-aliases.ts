@@ -109,9 +109,10 @@ export class ClientAliases implements SourceAddresses {
     const { clock, log, nft, makeLocal } = this.deps;
     this.writtenMs = clock.monotonic();
 
-    const clients = [...aliases].flatMap(([client, alias]) =>
-      alias && !this.inRanges(client) ? [[alias, client] as const] : [],
-    );
+    const clients: [alias: string, client: string][] = [];
+    for (const [client, alias] of aliases) {
+      if (alias && !this.inRanges(client)) clients.push([alias, client]);
+    }
     const families = new Set(
       [...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(getIpFamily),
     );

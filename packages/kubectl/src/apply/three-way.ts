@@ -81,15 +81,19 @@ function compareLists(
   const withSameKey = (list: readonly unknown[], item: unknown) =>
     list.filter((other) => jsonEqual(idOf(other), idOf(item))) as Obj[];
 
-  const changed = (modified as Obj[]).flatMap((item, at) => {
+  const changed: Obj[] = [];
+  for (const [at, item] of (modified as Obj[]).entries()) {
     // Merge keys aren't always unique: a Service may have port 53 for UDP and for TCP. Such items
     // are compared in their order.
     const occurrence = withSameKey(modified.slice(0, at), item).length;
     const known = withSameKey(live, item)[occurrence];
-    if (!known) return [item];
+    if (!known) {
+      changed.push(item);
+      continue;
+    }
     const inner = compareObjects(field, [withSameKey(last, item)[occurrence] ?? {}, item, known]);
-    return Object.keys(inner).length > 0 ? [{ ...inner, [patchMergeKey]: idOf(item) }] : [];
-  });
+    if (Object.keys(inner).length > 0) changed.push({ ...inner, [patchMergeKey]: idOf(item) });
+  }
   const removed = last
     .filter((item) => withSameKey(modified, item).length === 0)
     .map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));

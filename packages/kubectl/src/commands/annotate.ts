@@ -35,7 +35,7 @@ export const annotate = command({
  * Parses the arguments "KEY=VALUE" and "KEY-". The value of an annotation may contain "=".
  * @throws CommandError
  */
-function parseAnnotations(specs: readonly string[]): Pairs {
+export function parseAnnotations(specs: readonly string[]): Pairs {
   const set: Record<string, string> = {};
   const remove: string[] = [];
   for (const spec of specs) {
@@ -46,7 +46,7 @@ function parseAnnotations(specs: readonly string[]): Pairs {
       set[spec.slice(0, equals)] = spec.slice(equals + 1);
     }
   }
-  const both = remove.filter((key) => key in set);
+  const both = remove.filter((key) => Object.hasOwn(set, key));
   if (both.length > 0) {
     throw new CommandError(
       `can not both modify and remove the following annotation(s) in the same command: ${both.join(", ")}`,

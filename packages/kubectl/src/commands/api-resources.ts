@@ -1,6 +1,6 @@
 import { command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
-import { bool, list, text } from "../flags/flag.ts";
+import { bool, boolOnByDefault, list, text } from "../flags/flag.ts";
 import { getApiVersion } from "../objects/found.ts";
 import { createPrinter, noPrinter } from "../print/output.ts";
 import { alignColumns, TABLE } from "../print/tab-writer.ts";
@@ -30,10 +30,8 @@ export const apiResources = command({
   flags: {
     "api-group": text("Only the kinds of this group."),
     categories: list("Only kinds in these categories."),
-    namespaced: bool(
+    namespaced: boolOnByDefault(
       "Only namespaced resources, or with =false only cluster-scoped ones.",
-      undefined,
-      true,
     ),
     "no-headers": bool("Don't print headers."),
     output: text("json, yaml, kyaml, name or wide.", "o"),

@@ -1,7 +1,7 @@
 import { isApiError, isNotFound } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
-import { bool, duration, int, text } from "../flags/flag.ts";
+import { bool, boolOnByDefault, duration, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { cascade, deleteObject } from "../objects/delete.ts";
 import { FILE_FLAGS, hasFileArguments, readFiles, readTexts } from "../objects/files.ts";
@@ -28,7 +28,7 @@ const FLAGS = {
   raw: text("A path on the server to which a DELETE request is sent."),
   selector: text("Only objects with these labels.", "l"),
   timeout: duration("How long to wait for the deletion. 0 means no timeout."),
-  wait: bool("Wait until the objects are gone.", undefined, true),
+  wait: boolOnByDefault("Wait until the objects are gone."),
 };
 type DeleteCall = Call<typeof FLAGS>;
 

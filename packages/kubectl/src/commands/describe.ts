@@ -2,7 +2,7 @@ import { isNotFound } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { describe as describeObject } from "../describe/index.ts";
 import { CommandError, formatError, throwAll } from "../errors.ts";
-import { bool, int, text } from "../flags/flag.ts";
+import { bool, boolOnByDefault, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { FILE_FLAGS, hasFileArguments } from "../objects/files.ts";
 import { type ResourceInfo, readAll } from "../objects/found.ts";
@@ -14,7 +14,7 @@ const FLAGS = {
   "all-namespaces": bool("The objects of all namespaces.", "A"),
   "chunk-size": int("The page size of list requests. 0 disables pagination.", 500),
   selector: text("Only objects with these labels.", "l"),
-  "show-events": bool("Also show the events about the object.", undefined, true),
+  "show-events": boolOnByDefault("Also show the events about the object."),
 };
 type DescribeCall = Call<typeof FLAGS>;
 

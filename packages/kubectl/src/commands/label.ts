@@ -60,7 +60,7 @@ export function parseLabels(specs: readonly string[]): Pairs {
       set[key] = value;
     }
   }
-  if (remove.some((key) => key in set)) {
+  if (remove.some((key) => Object.hasOwn(set, key))) {
     throw new CommandError("can not both modify and remove a label in the same command");
   }
   return { set, remove };

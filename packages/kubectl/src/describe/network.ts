@@ -189,7 +189,9 @@ export const ingress = describer<Ingress>({
     out.line(0, "Rules:");
     out.line(1, "Host", "Path", "Backends");
     out.line(1, "----", "----", "--------");
-    const rules = (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [{ host, http }] : []));
+    const rules = (spec?.rules ?? [])
+      .filter(({ http }) => http)
+      .map(({ host, http }) => ({ host, http: http! }));
     for (const { host, http } of rules) {
       out.line(1, host || "*", "");
       for (const { path = "", backend } of http.paths) {

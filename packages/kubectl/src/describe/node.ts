@@ -20,9 +20,9 @@ export const node = describer<Stored<Node>>({
   async describe({ metadata, spec, status }, out, read) {
     out.line(0, "Name:", metadata.name);
     const labels = Object.entries(metadata.labels ?? {});
-    const roles = labels.flatMap(([key, value]) =>
-      key.startsWith(ROLE) ? key.slice(ROLE.length) : key === "kubernetes.io/role" ? value : [],
-    );
+    const roles = labels
+      .filter(([key]) => key.startsWith(ROLE) || key === "kubernetes.io/role")
+      .map(([key, value]) => (key.startsWith(ROLE) ? key.slice(ROLE.length) : value));
     out.line(0, "Roles:", orNone([...new Set(roles.filter(Boolean))].sort().join(",")));
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);

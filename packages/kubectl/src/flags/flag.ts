@@ -21,13 +21,20 @@ export type Values<F extends Flags> = {
   readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never;
 };
 
-export const bool = (help: string, short?: string, initial = false): Flag<boolean> => ({
-  initial,
+export const bool = (help: string, short?: string): Flag<boolean> => ({
+  initial: false,
   help,
   short,
-  shown: String(initial),
+  shown: "false",
   bare: "true",
   parse: parseBool,
+});
+
+/** A boolean flag that is true unless it is turned off, as with `--wait=false`. */
+export const boolOnByDefault = (help: string, short?: string): Flag<boolean> => ({
+  ...bool(help, short),
+  initial: true,
+  shown: "true",
 });
 
 export const text = (help: string, short?: string, initial = ""): Flag<string> => ({

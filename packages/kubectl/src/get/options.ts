@@ -1,5 +1,5 @@
 import type { Call } from "../command.ts";
-import { bool, int, list, text } from "../flags/flag.ts";
+import { bool, boolOnByDefault, int, list, text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
 import { OUTPUT_FLAGS } from "../print/output.ts";
 
@@ -17,7 +17,7 @@ export const GET_FLAGS = {
   "output-watch-events": bool("With --watch, also show what happened to each object."),
   raw: text("A raw URI to request from the server."),
   selector: text("Only objects with these labels, such as app=web,tier in (a,b).", "l"),
-  "server-print": bool("Let the server choose the columns.", undefined, true),
+  "server-print": boolOnByDefault("Let the server choose the columns."),
   "show-kind": bool("Show the kind before each name."),
   "show-labels": bool("Show all labels as the last column."),
   "sort-by": text("The field by which objects are sorted, such as .metadata.creationTimestamp."),

@@ -29,7 +29,7 @@ export async function printTables(
   const severalKinds = new Set(tables.map(({ kind }) => kind)).size > 1;
   const blocks: string[] = [];
   for (const same of groups(tables)) {
-    const printer = tablePrinter(call, same[0].kind, severalKinds);
+    const printer = tablePrinter(call, same[0].kind, { withKind: severalKinds });
     const rows = same.map(({ table }) => printer.print(sorted(table, sortBy))).join("");
     if (rows !== "") blocks.push(new TabWriter(TABLE).align(rows));
   }
@@ -53,7 +53,11 @@ function sorted(table: Table, path: string): Table {
   }
 }
 
-export function tablePrinter({ flags }: GetCall, kind: Kind, withKind: boolean): TablePrinter {
+export function tablePrinter(
+  { flags }: GetCall,
+  kind: Kind,
+  { withKind }: { withKind: boolean },
+): TablePrinter {
   return new TablePrinter({
     wide: flags.output === "wide",
     noHeaders: flags["no-headers"],

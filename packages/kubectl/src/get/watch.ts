@@ -60,7 +60,7 @@ interface Page {
 async function eventPrinter(call: GetCall, { kind }: ResourceQuery): Promise<Show> {
   const withEvents = call.flags["output-watch-events"];
   if (isTable(call)) {
-    const printer = tablePrinter(call, kind, false);
+    const printer = tablePrinter(call, kind, { withKind: false });
     const writer = new TabWriter(TABLE);
     return (object, event) => {
       const { table } = asTable(call, kind, object as Table);

@@ -15,10 +15,10 @@ export function changeFields(
   from: unknown,
   path: string,
   change: (value: unknown, parent: Obj) => unknown,
-  create = false,
+  { create = false }: { create?: boolean } = {},
 ): void {
   const [name = "", ...rest] = path.split(/(?<!\\)\//);
-  if (Array.isArray(from)) for (const item of from) changeFields(item, path, change, create);
+  if (Array.isArray(from)) for (const item of from) changeFields(item, path, change, { create });
   if (!isObject(from)) return;
   const key = name.replaceAll("\\/", "/");
   if (rest.length === 0) {
@@ -31,7 +31,7 @@ export function changeFields(
     if (!create) return;
     from[key] = {};
   }
-  changeFields(from[key], rest.join("/"), change, create);
+  changeFields(from[key], rest.join("/"), change, { create });
 }
 
 /** The path of each kind's pod template. */

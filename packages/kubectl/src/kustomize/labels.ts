@@ -46,18 +46,25 @@ const OTHER_SELECTORS = new Map<string, readonly string[]>(
   }),
 );
 
-const add = (resource: Resource, path: string, pairs: Pairs, create: boolean): void =>
+const add = (
+  resource: Resource,
+  path: string,
+  pairs: Pairs,
+  { create }: { create: boolean },
+): void =>
   changeFields(
     resource.object,
     path,
     (value) => ({ ...(isObject(value) ? value : {}), ...pairs }),
-    create,
+    { create },
   );
 
 function addToTemplates(resource: Resource, which: "labels" | "annotations", pairs: Pairs): void {
   const template = TEMPLATES.get(resource.kind);
-  if (template) add(resource, `${template}metadata/${which}`, pairs, true);
-  if (resource.kind === "CronJob") add(resource, `spec/jobTemplate/metadata/${which}`, pairs, true);
+  if (template) add(resource, `${template}metadata/${which}`, pairs, { create: true });
+  if (resource.kind === "CronJob") {
+    add(resource, `spec/jobTemplate/metadata/${which}`, pairs, { create: true });
+  }
 }
 
 export function addLabels(
@@ -71,7 +78,7 @@ export function addLabels(
       (field.group ?? group) === group &&
       (field.version ?? version) === version
     ) {
-      add(resource, field.path, pairs, field.create ?? false);
+      add(resource, field.path, pairs, { create: field.create ?? false });
     }
   }
   Object.assign(resource.texts("labels"), pairs);
@@ -81,13 +88,15 @@ export function addLabels(
     ?.volumeClaimTemplates;
   if (kind === "StatefulSet" && claims) {
     for (const claim of [claims].flat()) {
-      changeFields(claim, "metadata/labels", (value) => ({ ...(value as object), ...pairs }), true);
+      changeFields(claim, "metadata/labels", (value) => ({ ...(value as object), ...pairs }), {
+        create: true,
+      });
     }
   }
   if (!includeSelectors) return;
   const selector = SELECTORS.get(kind);
-  if (selector) add(resource, selector, pairs, true);
-  for (const path of OTHER_SELECTORS.get(kind) ?? []) add(resource, path, pairs, false);
+  if (selector) add(resource, selector, pairs, { create: true });
+  for (const path of OTHER_SELECTORS.get(kind) ?? []) add(resource, path, pairs, { create: false });
 }
 
 export function addAnnotations(resource: Resource, pairs: Pairs): void {

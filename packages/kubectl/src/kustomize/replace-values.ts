@@ -24,7 +24,7 @@ interface FieldRef {
 function findFields(
   from: unknown,
   [part, ...rest]: readonly string[],
-  create: boolean,
+  { create }: { create: boolean },
 ): FieldRef[] {
   if (part === undefined || typeof from !== "object" || from === null) return [];
   const parent = from as Record<string | number, unknown>;
@@ -43,7 +43,7 @@ function findFields(
   if (rest.length === 0) return keys.map((key) => ({ parent, key }));
   return keys.flatMap((key) => {
     if (parent[key] === undefined) parent[key] = {};
-    return findFields(parent[key], rest, create);
+    return findFields(parent[key], rest, { create });
   });
 }
 
@@ -69,7 +69,7 @@ function sourceValue(
   }
 
   const path = source.fieldPath || DEFAULT_PATH;
-  const [field] = findFields(found[0].object, splitFieldPath(path), false);
+  const [field] = findFields(found[0].object, splitFieldPath(path), { create: false });
   const value = field?.parent[field.key];
   if (value === undefined || value === null) {
     throw new CommandError(
@@ -98,7 +98,9 @@ export function replaceValues(resources: readonly Resource[], replacement: Repla
         continue;
       }
       for (const path of fieldPaths) {
-        const fields = findFields(one.object, splitFieldPath(path), options.create ?? false);
+        const fields = findFields(one.object, splitFieldPath(path), {
+          create: options.create ?? false,
+        });
         const verb = options.create ? "find or create" : "find";
         if (fields.length === 0) {
           throw new CommandError(

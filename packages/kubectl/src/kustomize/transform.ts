@@ -13,7 +13,9 @@ export function setNamespace(resource: Resource, namespace: string): void {
   } else if (!resource.isClusterScoped) {
     object.metadata.namespace = namespace;
   }
-  if (kind === "APIService") changeFields(object, "spec/service/namespace", () => namespace, true);
+  if (kind === "APIService") {
+    changeFields(object, "spec/service/namespace", () => namespace, { create: true });
+  }
   if (kind === "CustomResourceDefinition") {
     changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
   }
@@ -55,7 +57,9 @@ export function setReplicas(
       `resource with name ${name} does not match a config with the following GVK [${kinds}]`,
     );
   }
-  for (const { object } of found) changeFields(object, "spec/replicas", () => count, true);
+  for (const { object } of found) {
+    changeFields(object, "spec/replicas", () => count, { create: true });
+  }
 }
 
 /** Splits "host:5000/web:1.2@sha256:…" into its parts. */

@@ -81,17 +81,18 @@ export async function changeMetadata(
 
   const report = await resultPrinter(call);
   await forEach(targets, async (found) => {
-    const before = found.object.metadata[field] ?? {};
-    const taken = Object.entries(pairs.set).flatMap(([key, value]): [string, string][] => {
-      const current = before[key];
-      return current === undefined || current === value ? [] : [[key, current]];
-    });
+    const before = new Map(Object.entries(found.object.metadata[field] ?? {}));
+    const taken: [key: string, current: string][] = [];
+    for (const [key, value] of Object.entries(pairs.set)) {
+      const current = before.get(key);
+      if (current !== undefined && current !== value) taken.push([key, current]);
+    }
     if (taken.length > 0 && !flags.overwrite) throw conflictError(taken);
     if (flags.list) return list(call, found, targets.single, field);
 
     const object = changed(found.object, field, pairs);
-    const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;
-    const removed = pairs.remove.filter((key) => before[key] !== undefined);
+    const added = Object.keys(pairs.set).filter((key) => before.get(key) !== pairs.set[key]).length;
+    const removed = pairs.remove.filter((key) => before.get(key) !== undefined);
     if (field === "labels") {
       for (const key of pairs.remove) {
         if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);

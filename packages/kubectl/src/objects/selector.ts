@@ -1,5 +1,5 @@
-import type { LabelSelector } from "@flotilla/api";
-import { parseRequirements } from "@flotilla/api/label-selector-parser.ts";
+import type { LabelSelector, Requirement } from "@flotilla/api";
+import { parseRequirements, SelectorSyntaxError } from "@flotilla/api/label-selector-parser.ts";
 import { CommandError } from "../errors.ts";
 
 const OPERATORS: Record<string, string> = {
@@ -15,10 +15,13 @@ const OPERATORS: Record<string, string> = {
  * @throws CommandError
  */
 export function parseSelector(text: string): LabelSelector {
-  const requirements = parseRequirements(text);
-  if (typeof requirements === "string") {
+  let requirements: Requirement[];
+  try {
+    requirements = parseRequirements(text);
+  } catch (error) {
+    if (!(error instanceof SelectorSyntaxError)) throw error;
     throw new CommandError(
-      `couldn't parse the selector string ${JSON.stringify(text)}: ${requirements}`,
+      `couldn't parse the selector string ${JSON.stringify(text)}: ${error.message}`,
     );
   }
   const equal = requirements.filter(({ operator }) => operator === "=" || operator === "==");

@@ -5,7 +5,7 @@ import { deeplySorted } from "@flotilla/api/patch/go-order.ts";
 export const compactJson = (value: unknown): string => jsonText(deeplySorted(value));
 
 /** JSON indented by four spaces. */
-export const prettyJson = (value: unknown, sorted = true): string =>
+export const prettyJson = (value: unknown, { sorted = true }: { sorted?: boolean } = {}): string =>
   indentJson(sorted ? compactJson(value) : jsonText(value)).replace(
     /^ +/gm,
     (space) => space + space,

@@ -6,7 +6,7 @@ import { findStruct } from "@flotilla/api/schema/schema.ts";
 import { afterLast } from "@flotilla/base";
 import type { Files } from "../environment.ts";
 import { CommandError } from "../errors.ts";
-import { bool, text } from "../flags/flag.ts";
+import { bool, boolOnByDefault, text } from "../flags/flag.ts";
 import { quote } from "./go-text.ts";
 import { prettyJson } from "./json.ts";
 import { kyamlText } from "./kyaml.ts";
@@ -30,10 +30,8 @@ export const OUTPUT_FLAGS = {
     "o",
   ),
   template: text("The template for -o go-template or -o jsonpath, or the file that contains it."),
-  "allow-missing-template-keys": bool(
+  "allow-missing-template-keys": boolOnByDefault(
     "Ignore missing fields in templates instead of failing.",
-    undefined,
-    true,
   ),
   "show-managed-fields": bool("Keep managedFields in the output."),
 };
@@ -66,7 +64,7 @@ export async function createPrinter(
   const shown = (object: object) => ordered(withoutManagedFields(object, flags));
   switch (output.toLowerCase()) {
     case "json":
-      return (object) => `${prettyJson(shown(object), false)}\n`;
+      return (object) => `${prettyJson(shown(object), { sorted: false })}\n`;
     case "yaml":
       return documents((object) => yamlText(shown(object)));
     case "kyaml":

@@ -70,9 +70,9 @@ export class TablePrinter {
         : this.columns.findIndex(({ format, type }) => format === "name" && type === "string");
     return [
       ...(withNamespace ? [namespace] : []),
-      ...cells.flatMap((cell, at) =>
-        shown[at] ? [(at === name ? `${kind}/` : "") + cellText(cell)] : [],
-      ),
+      ...[...cells.entries()]
+        .filter(([at]) => shown[at])
+        .map(([at, cell]) => (at === name ? `${kind}/` : "") + cellText(cell)),
       ...columnLabels.map((label) => labels[label] ?? ""),
       ...(showLabels ? [labelsText(labels)] : []),
     ];

@@ -100,6 +100,6 @@ export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedCo
 function withOverrides(entry: Entry, flags: Overrides, names: readonly (keyof Overrides)[]): Entry {
   return {
     ...entry,
-    ...Object.fromEntries(names.flatMap((name) => (flags[name] ? [[name, flags[name]]] : []))),
+    ...Object.fromEntries(names.filter((name) => flags[name]).map((name) => [name, flags[name]])),
   };
 }

@@ -34,9 +34,9 @@ export function acceptSpdyCommand(
   const { tty, ...streams } = expected;
   const names = [
     "error",
-    ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) }).flatMap(
-      ([name, requested]) => (requested ? [name] : []),
-    ),
+    ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) })
+      .filter(([, requested]) => requested)
+      .map(([name]) => name),
   ];
 
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-import { parseRequirements, pathSegmentErrors } from "@flotilla/api";
+import { findLabelSelectorProblem, pathSegmentErrors } from "@flotilla/api";
 import type { User } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import type { Attributes } from "./authorizer.ts";
@@ -35,7 +35,7 @@ function getRequestedName(
   const name =
     requirements(fieldSelector).find(({ field }) => field === "metadata.name")?.value ?? "";
   if (name === "" || pathSegmentErrors(name).length > 0) return "";
-  return labelSelector && typeof parseRequirements(labelSelector) === "string" ? "" : name;
+  return labelSelector && findLabelSelectorProblem(labelSelector) !== undefined ? "" : name;
 }
 
 export function buildAttributes(user: User, info: RequestInfo, query: URLSearchParams): Attributes {

@@ -1,5 +1,5 @@
 import { type FieldErrors, internalForm, isFieldSelector, type KubeObject } from "@flotilla/api";
-import { parseRequirements } from "@flotilla/api/label-selector-parser.ts";
+import { findLabelSelectorProblem } from "@flotilla/api/label-selector-parser.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 
 /** The spec of a SubjectAccessReview. */
@@ -175,7 +175,7 @@ export function selectorProblems({
     ...problem(
       "labelSelector",
       labelSelector ?? {},
-      typeof parseRequirements(labelSelector?.rawSelector ?? "") !== "string",
+      findLabelSelectorProblem(labelSelector?.rawSelector ?? "") === undefined,
       labels,
     ),
   ].join("; ");

@@ -13,7 +13,13 @@ import type { DraManager } from "../devices/dra-manager.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import { poolsOn } from "../devices/pools.ts";
 import type { Allocation } from "../devices/usage.ts";
-import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from "../plugin.ts";
+import {
+  FilterError,
+  normalizeByMax,
+  type Plugin,
+  type Rejection,
+  rejectUnresolvable,
+} from "../plugin.ts";
 
 /**
  * Returns the names of the pod's claims. A name is undefined if the claim has not been created from
@@ -125,9 +131,8 @@ function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
 /** Returns the rejection for a node on which no devices could be allocated. */
 function allocationFailure({ pools }: DeviceSnapshot, node: Node): Rejection {
   const isBroken = poolsOn(pools, node).some(({ complete, valid }) => complete && !valid);
-  return reject(
+  return rejectUnresolvable(
     isBroken ? "invalid resource pools were encountered" : "cannot allocate all claims",
-    true,
   );
 }
 
@@ -181,7 +186,9 @@ export const dynamicResources: Plugin = {
           (_, index) => existing[index] && !dra.isAvailableOn(node, existing[index]),
         );
         for (const claim of elsewhere) unavailableClaims.add(claim);
-        if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
+        if (elsewhere.length > 0) {
+          return rejectUnresolvable("resourceclaim not available on the node");
+        }
 
         const allocations = existing.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };

@@ -1,5 +1,5 @@
 import { featuresToRun } from "@flotilla/api";
-import { type Plugin, reject } from "../plugin.ts";
+import { type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 /**
  * Places pods that need a new feature of the kubelet only on nodes that declare this feature
@@ -14,7 +14,9 @@ export const nodeDeclaredFeatures: Plugin = {
     return {
       filter({ node }) {
         const hasAll = needed.every((feature) => node.status?.declaredFeatures?.includes(feature));
-        return hasAll ? undefined : reject("node(s) didn't match Pod's required features", true);
+        return hasAll
+          ? undefined
+          : rejectUnresolvable("node(s) didn't match Pod's required features");
       },
     };
   },

@@ -1,4 +1,4 @@
-import { type Plugin, reject } from "../plugin.ts";
+import { type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 export const nodeName: Plugin = {
   name: "NodeName",
@@ -10,7 +10,7 @@ export const nodeName: Plugin = {
       filter: ({ name }) =>
         name === requested
           ? undefined
-          : reject("node(s) didn't match the requested node name", true),
+          : rejectUnresolvable("node(s) didn't match the requested node name"),
     };
   },
 };

@@ -8,7 +8,7 @@ export const MutatingAdmissionPolicies = resourceType<MutatingAdmissionPolicy>(
   "v1",
   "mutatingadmissionpolicies",
   "MutatingAdmissionPolicy",
-  false,
+  { namespaced: false },
 );
 
 export type MutatingAdmissionPolicyBinding = Obj<k8s.V1MutatingAdmissionPolicyBinding>;
@@ -17,7 +17,7 @@ export const MutatingAdmissionPolicyBindings = resourceType<MutatingAdmissionPol
   "v1",
   "mutatingadmissionpolicybindings",
   "MutatingAdmissionPolicyBinding",
-  false,
+  { namespaced: false },
 );
 
 export type MutatingWebhookConfiguration = Obj<k8s.V1MutatingWebhookConfiguration>;
@@ -26,7 +26,7 @@ export const MutatingWebhookConfigurations = resourceType<MutatingWebhookConfigu
   "v1",
   "mutatingwebhookconfigurations",
   "MutatingWebhookConfiguration",
-  false,
+  { namespaced: false },
 );
 
 export type ValidatingAdmissionPolicy = Obj<k8s.V1ValidatingAdmissionPolicy>;
@@ -35,7 +35,7 @@ export const ValidatingAdmissionPolicies = resourceType<ValidatingAdmissionPolic
   "v1",
   "validatingadmissionpolicies",
   "ValidatingAdmissionPolicy",
-  false,
+  { namespaced: false },
 );
 
 export type ValidatingAdmissionPolicyBinding = Obj<k8s.V1ValidatingAdmissionPolicyBinding>;
@@ -44,7 +44,7 @@ export const ValidatingAdmissionPolicyBindings = resourceType<ValidatingAdmissio
   "v1",
   "validatingadmissionpolicybindings",
   "ValidatingAdmissionPolicyBinding",
-  false,
+  { namespaced: false },
 );
 
 export type ValidatingWebhookConfiguration = Obj<k8s.V1ValidatingWebhookConfiguration>;
@@ -53,5 +53,5 @@ export const ValidatingWebhookConfigurations = resourceType<ValidatingWebhookCon
   "v1",
   "validatingwebhookconfigurations",
   "ValidatingWebhookConfiguration",
-  false,
+  { namespaced: false },
 );

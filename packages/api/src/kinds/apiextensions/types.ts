@@ -7,5 +7,5 @@ export const CustomResourceDefinitions = resourceType<CustomResourceDefinition>(
   "v1",
   "customresourcedefinitions",
   "CustomResourceDefinition",
-  false,
+  { namespaced: false },
 );

@@ -8,5 +8,5 @@ export const APIServices = resourceType<APIService>(
   "v1",
   "apiservices",
   "APIService",
-  false,
+  { namespaced: false },
 );

@@ -7,7 +7,7 @@ export const SelfSubjectReviews = virtualType(
   "v1",
   "selfsubjectreviews",
   "SelfSubjectReview",
-  false,
+  { namespaced: false },
 );
 
 export type TokenReview = Obj<k8s.V1TokenReview>;
@@ -16,5 +16,5 @@ export const TokenReviews = virtualType<TokenReview>(
   "v1",
   "tokenreviews",
   "TokenReview",
-  false,
+  { namespaced: false },
 );

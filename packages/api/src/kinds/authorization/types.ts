@@ -14,7 +14,7 @@ export const SelfSubjectAccessReviews = virtualType(
   "v1",
   "selfsubjectaccessreviews",
   "SelfSubjectAccessReview",
-  false,
+  { namespaced: false },
 );
 
 export const SelfSubjectRulesReviews = virtualType(
@@ -22,7 +22,7 @@ export const SelfSubjectRulesReviews = virtualType(
   "v1",
   "selfsubjectrulesreviews",
   "SelfSubjectRulesReview",
-  false,
+  { namespaced: false },
 );
 
 export type SubjectAccessReview = Obj<k8s.V1SubjectAccessReview>;
@@ -31,5 +31,5 @@ export const SubjectAccessReviews = virtualType<SubjectAccessReview>(
   "v1",
   "subjectaccessreviews",
   "SubjectAccessReview",
-  false,
+  { namespaced: false },
 );

@@ -8,5 +8,5 @@ export const CertificateSigningRequests = resourceType<CertificateSigningRequest
   "v1",
   "certificatesigningrequests",
   "CertificateSigningRequest",
-  false,
+  { namespaced: false },
 );

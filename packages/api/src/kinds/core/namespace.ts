@@ -40,7 +40,7 @@ export const namespaces = defineResource(Namespaces, {
     if (name) namespace.metadata.labels = { ...namespace.metadata.labels, [NAME_LABEL]: name };
   },
   strategy: {
-    nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
+    nameErrors: (name, { isPrefix }) => dns1123LabelErrors(isPrefix ? asPrefix(name) : name),
     prepareForCreate(namespace) {
       const finalizers = namespace.spec?.finalizers ?? [];
       namespace.spec = {

@@ -10,7 +10,7 @@ export const ComponentStatuses = virtualType<ComponentStatus>(
   "v1",
   "componentstatuses",
   "ComponentStatus",
-  false,
+  { namespaced: false },
 );
 
 export type ConfigMap = Namespaced<Obj<k8s.V1ConfigMap>>;
@@ -26,10 +26,12 @@ export type LimitRange = Namespaced<Obj<k8s.V1LimitRange>>;
 export const LimitRanges = resourceType<LimitRange>("", "v1", "limitranges", "LimitRange");
 
 export type Namespace = Obj<k8s.V1Namespace>;
-export const Namespaces = resourceType<Namespace>("", "v1", "namespaces", "Namespace", false);
+export const Namespaces = resourceType<Namespace>("", "v1", "namespaces", "Namespace", {
+  namespaced: false,
+});
 
 export type Node = Obj<k8s.V1Node>;
-export const Nodes = resourceType<Node>("", "v1", "nodes", "Node", false);
+export const Nodes = resourceType<Node>("", "v1", "nodes", "Node", { namespaced: false });
 
 export type PersistentVolumeClaim = Namespaced<WithSpec<Obj<k8s.V1PersistentVolumeClaim>>>;
 export const PersistentVolumeClaims = resourceType<PersistentVolumeClaim>(
@@ -45,7 +47,7 @@ export const PersistentVolumes = resourceType<PersistentVolume>(
   "v1",
   "persistentvolumes",
   "PersistentVolume",
-  false,
+  { namespaced: false },
 );
 
 export type Pod = Namespaced<WithSpec<Obj<k8s.V1Pod>>>;

@@ -8,7 +8,7 @@ export const FlowSchemas = resourceType<FlowSchema>(
   "v1",
   "flowschemas",
   "FlowSchema",
-  false,
+  { namespaced: false },
 );
 
 export type PriorityLevelConfiguration = Obj<k8s.V1PriorityLevelConfiguration>;
@@ -17,5 +17,5 @@ export const PriorityLevelConfigurations = resourceType<PriorityLevelConfigurati
   "v1",
   "prioritylevelconfigurations",
   "PriorityLevelConfiguration",
-  false,
+  { namespaced: false },
 );

@@ -12,7 +12,7 @@ export const NodeMetricsResource = virtualType<NodeMetrics>(
   "v1beta1",
   "nodes",
   "NodeMetrics",
-  false,
+  { namespaced: false },
 );
 
 export interface PodMetrics extends KubeObject {

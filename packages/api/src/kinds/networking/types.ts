@@ -8,7 +8,7 @@ export const IngressClasses = resourceType<IngressClass>(
   "v1",
   "ingressclasses",
   "IngressClass",
-  false,
+  { namespaced: false },
 );
 
 export type Ingress = Namespaced<Obj<k8s.V1Ingress>>;
@@ -20,7 +20,7 @@ export const IPAddresses = resourceType<IPAddress>(
   "v1",
   "ipaddresses",
   "IPAddress",
-  false,
+  { namespaced: false },
 );
 
 export type NetworkPolicy = Namespaced<Obj<k8s.V1NetworkPolicy>>;
@@ -37,5 +37,5 @@ export const ServiceCIDRs = resourceType<ServiceCIDR>(
   "v1",
   "servicecidrs",
   "ServiceCIDR",
-  false,
+  { namespaced: false },
 );

@@ -8,5 +8,5 @@ export const RuntimeClasses = resourceType<RuntimeClass>(
   "v1",
   "runtimeclasses",
   "RuntimeClass",
-  false,
+  { namespaced: false },
 );

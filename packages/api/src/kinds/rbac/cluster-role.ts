@@ -8,7 +8,7 @@ export const clusterRoles = defineResource(ClusterRoles, {
     allowCreateOnUpdate: true,
     nameErrors: roleName,
     validate(role, errors) {
-      validateRules(role.rules, false, errors);
+      validateRules(role.rules, { namespaced: false }, errors);
       validateAggregation(role.aggregationRule, errors);
     },
   },

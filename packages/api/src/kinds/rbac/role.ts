@@ -7,6 +7,6 @@ export const roles = defineResource(Roles, {
   strategy: {
     allowCreateOnUpdate: true,
     nameErrors: roleName,
-    validate: (role, errors) => validateRules(role.rules, true, errors),
+    validate: (role, errors) => validateRules(role.rules, { namespaced: true }, errors),
   },
 });

@@ -8,7 +8,7 @@ export const ClusterRoleBindings = resourceType<ClusterRoleBinding>(
   "v1",
   "clusterrolebindings",
   "ClusterRoleBinding",
-  false,
+  { namespaced: false },
 );
 
 export type ClusterRole = Obj<k8s.V1ClusterRole>;
@@ -17,7 +17,7 @@ export const ClusterRoles = resourceType<ClusterRole>(
   "v1",
   "clusterroles",
   "ClusterRole",
-  false,
+  { namespaced: false },
 );
 
 export type RoleBinding = Namespaced<Obj<k8s.V1RoleBinding>>;

@@ -11,7 +11,7 @@ export const roleName = (name: string): string[] => pathSegmentErrors(name);
 
 export function validateRules(
   rules: Role["rules"],
-  namespaced: boolean,
+  { namespaced }: { namespaced: boolean },
   errors: FieldErrors,
 ): void {
   (rules ?? []).forEach((rule, index) => {

@@ -172,7 +172,9 @@ function validateNodes(
  * them.
  */
 export const namesOfSet = (fields: Record<string, unknown>): string[] =>
-  Object.keys(fields).flatMap((name) => (fields[name] ? [`\`${name}\``] : []));
+  Object.keys(fields)
+    .filter((name) => fields[name])
+    .map((name) => `\`${name}\``);
 
 export function validateBindingConditions(
   device: Pick<Device, "bindingConditions" | "bindingFailureConditions">,

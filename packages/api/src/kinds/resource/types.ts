@@ -8,7 +8,7 @@ export const DeviceClasses = resourceType<DeviceClass>(
   "v1",
   "deviceclasses",
   "DeviceClass",
-  false,
+  { namespaced: false },
 );
 
 export type ResourceClaim = Namespaced<Obj<k8s.ResourceV1ResourceClaim>>;
@@ -33,5 +33,5 @@ export const ResourceSlices = resourceType<ResourceSlice>(
   "v1",
   "resourceslices",
   "ResourceSlice",
-  false,
+  { namespaced: false },
 );

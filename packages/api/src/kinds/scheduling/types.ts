@@ -8,5 +8,5 @@ export const PriorityClasses = resourceType<PriorityClass>(
   "v1",
   "priorityclasses",
   "PriorityClass",
-  false,
+  { namespaced: false },
 );

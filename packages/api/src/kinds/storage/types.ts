@@ -8,11 +8,13 @@ export const CSIDrivers = resourceType<CSIDriver>(
   "v1",
   "csidrivers",
   "CSIDriver",
-  false,
+  { namespaced: false },
 );
 
 export type CSINode = Obj<k8s.V1CSINode>;
-export const CSINodes = resourceType<CSINode>("storage.k8s.io", "v1", "csinodes", "CSINode", false);
+export const CSINodes = resourceType<CSINode>("storage.k8s.io", "v1", "csinodes", "CSINode", {
+  namespaced: false,
+});
 
 export type CSIStorageCapacity = Namespaced<Obj<k8s.V1CSIStorageCapacity>>;
 export const CSIStorageCapacities = resourceType<CSIStorageCapacity>(
@@ -28,7 +30,7 @@ export const StorageClasses = resourceType<StorageClass>(
   "v1",
   "storageclasses",
   "StorageClass",
-  false,
+  { namespaced: false },
 );
 
 export type VolumeAttachment = Obj<k8s.V1VolumeAttachment>;
@@ -37,7 +39,7 @@ export const VolumeAttachments = resourceType<VolumeAttachment>(
   "v1",
   "volumeattachments",
   "VolumeAttachment",
-  false,
+  { namespaced: false },
 );
 
 export type VolumeAttributesClass = Obj<k8s.V1VolumeAttributesClass>;
@@ -46,5 +48,5 @@ export const VolumeAttributesClasses = resourceType<VolumeAttributesClass>(
   "v1",
   "volumeattributesclasses",
   "VolumeAttributesClass",
-  false,
+  { namespaced: false },
 );

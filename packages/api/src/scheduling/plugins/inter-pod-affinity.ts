@@ -8,6 +8,7 @@ import {
   MAX_SCORE,
   type Plugin,
   reject,
+  rejectUnresolvable,
 } from "../plugin.ts";
 
 type ApiTerm = NonNullable<
@@ -116,7 +117,7 @@ function affinity(args: Args): Plugin["begin"] {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
         if (missing || (unmatched && !first)) {
-          return reject("node(s) didn't match pod affinity rules", true);
+          return rejectUnresolvable("node(s) didn't match pod affinity rules");
         }
         if (avoided.sumAt(node) > 0) return reject("node(s) didn't match pod anti-affinity rules");
         if (excluded.sumAt(node) > 0) {

@@ -1,6 +1,6 @@
 import { isNonEmpty } from "@flotilla/base";
 import { matchesNodeAffinity, matchesNodeSelectorTerm, type Pod } from "../../index.ts";
-import { type Instance, normalizeByMax, type Plugin, reject } from "../plugin.ts";
+import { type Instance, normalizeByMax, type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 type Affinity = NonNullable<NonNullable<NonNullable<Pod["spec"]>["affinity"]>["nodeAffinity"]>;
 
@@ -44,11 +44,11 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     if (added || spec.nodeSelector || podAffinity?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
         if (added && !matchesNodeAffinity(added, node)) {
-          return reject("node(s) didn't match scheduler-enforced node affinity", true);
+          return rejectUnresolvable("node(s) didn't match scheduler-enforced node affinity");
         }
         return matchesNodeAffinity(spec, node)
           ? undefined
-          : reject("node(s) didn't match Pod's node affinity/selector", true);
+          : rejectUnresolvable("node(s) didn't match Pod's node affinity/selector");
       };
     }
 

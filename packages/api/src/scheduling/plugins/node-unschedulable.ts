@@ -1,5 +1,5 @@
 import { toleratesTaint } from "../../index.ts";
-import { type Plugin, reject } from "../plugin.ts";
+import { type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 const TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
@@ -14,7 +14,7 @@ export const nodeUnschedulable: Plugin = {
     if (tolerated) return {};
     return {
       filter: ({ unschedulable }) =>
-        unschedulable ? reject("node(s) were unschedulable", true) : undefined,
+        unschedulable ? rejectUnresolvable("node(s) were unschedulable") : undefined,
     };
   },
 };

@@ -19,14 +19,13 @@ export const nodeVolumeLimits: Plugin = {
     const attached = attachedByNode(catalog);
     return {
       filter(node) {
-        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).flatMap(
-          ({ name, allocatable }) => {
-            const volumes = requested.get(name);
-            return volumes && allocatable?.count !== undefined
-              ? [{ name, volumes, limit: allocatable.count }]
-              : [];
-          },
-        );
+        const limits: { name: string; volumes: Set<string>; limit: number }[] = [];
+        for (const { name, allocatable } of catalog.csiNode(node.name)?.spec?.drivers ?? []) {
+          const volumes = requested.get(name);
+          if (volumes && allocatable?.count !== undefined) {
+            limits.push({ name, volumes, limit: allocatable.count });
+          }
+        }
         if (limits.length === 0) return undefined;
 
         const existing = volumesByDriver(podsOn(node), catalog);

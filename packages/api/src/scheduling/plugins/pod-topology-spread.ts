@@ -10,7 +10,14 @@ import {
   type Pod,
 } from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
-import { type Cycle, type Instance, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
+import {
+  type Cycle,
+  type Instance,
+  MAX_SCORE,
+  type Plugin,
+  reject,
+  rejectUnresolvable,
+} from "../plugin.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";
@@ -222,9 +229,8 @@ function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instan
     for (const { constraint, domains, minCount, self } of states) {
       const domain = node.labels[constraint.key];
       if (domain === undefined) {
-        return reject(
+        return rejectUnresolvable(
           "node(s) didn't match pod topology spread constraints (missing required label)",
-          true,
         );
       }
       const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(minCount) ? minCount : 0);

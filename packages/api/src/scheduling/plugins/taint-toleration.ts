@@ -1,5 +1,5 @@
 import { findUntoleratedTaint, toleratesTaint } from "../../index.ts";
-import { MAX_SCORE, normalizeByMax, type Plugin, reject } from "../plugin.ts";
+import { MAX_SCORE, normalizeByMax, type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 const HARD_EFFECTS = ["NoSchedule", "NoExecute"];
 
@@ -14,7 +14,7 @@ export const taintToleration: Plugin = {
         const taint = findUntoleratedTaint(taints, tolerations, HARD_EFFECTS);
         // Upstream no longer names the taints, because a user who can read the pod may not be
         // allowed to read nodes.
-        return taint && reject("node(s) had untolerated taint(s)", true);
+        return taint && rejectUnresolvable("node(s) had untolerated taint(s)");
       },
       score({ taints }) {
         let untolerated = 0;

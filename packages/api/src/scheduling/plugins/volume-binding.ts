@@ -10,9 +10,9 @@ import {
   type StorageClass,
   storageRequest,
 } from "../../index.ts";
-import { findClaims } from "../claims.ts";
+import { findClaims, type PodClaims, UnusableClaimError } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
-import { type Plugin, type Rejection, reject } from "../plugin.ts";
+import { type Plugin, type Rejection, rejectUnresolvable } from "../plugin.ts";
 import type { VolumeCatalog, VolumeChoice } from "../volume-catalog.ts";
 
 const NO_VOLUME = "node(s) didn't find available persistent volumes to bind";
@@ -27,8 +27,13 @@ export const volumeBinding: Plugin = {
   name: "VolumeBinding",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
-    const claims = findClaims(pod, catalog);
-    if (typeof claims === "string") return { preFilterRejection: claims };
+    let claims: PodClaims;
+    try {
+      claims = findClaims(pod, catalog);
+    } catch (error) {
+      if (error instanceof UnusableClaimError) return { preFilterRejection: error.message };
+      throw error;
+    }
     const { bound, waiting } = claims;
     if (bound.length + waiting.length === 0) return {};
     return {
@@ -86,7 +91,9 @@ function choose(
 
   for (const claim of claims.toSorted(bySize)) {
     const selectedNode = catalog.nodeOf(claim);
-    if (selectedNode !== undefined && selectedNode !== node.name) return reject(NO_VOLUME, true);
+    if (selectedNode !== undefined && selectedNode !== node.name) {
+      return rejectUnresolvable(NO_VOLUME);
+    }
 
     const volume =
       selectedNode === undefined
@@ -99,9 +106,9 @@ function choose(
     }
 
     const storageClass = catalog.storageClass(getStorageClass(claim) ?? "");
-    if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
+    if (!storageClass || !canProvision(storageClass, node)) return rejectUnresolvable(NO_VOLUME);
     if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node)) {
-      return reject("node(s) did not have enough free storage", true);
+      return rejectUnresolvable("node(s) did not have enough free storage");
     }
     choice.provisions.push(claim);
   }

@@ -1,5 +1,5 @@
 import { listClaimNames } from "../claims.ts";
-import { type Plugin, reject } from "../plugin.ts";
+import { type Plugin, rejectUnresolvable } from "../plugin.ts";
 
 const LABELS = [
   "topology.kubernetes.io/zone",
@@ -19,10 +19,14 @@ export const volumeZone: Plugin = {
   name: "VolumeZone",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
-    const volumes = listClaimNames(pod).flatMap(({ name, ephemeral }) => {
-      const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
-      return volumeName ? [{ volumeName, ephemeral, volume: catalog.volume(volumeName) }] : [];
-    });
+    const volumes = listClaimNames(pod)
+      .map(({ name, ephemeral }) => {
+        const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
+        return volumeName
+          ? { volumeName, ephemeral, volume: catalog.volume(volumeName) }
+          : undefined;
+      })
+      .filter((bound) => bound !== undefined);
 
     // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding
     // plugin instead.
@@ -33,9 +37,10 @@ export const volumeZone: Plugin = {
 
     const requested = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
-      return LABELS.flatMap((label) =>
-        labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : [],
-      );
+      return LABELS.filter((label) => labels[label]).map((label) => ({
+        label,
+        zones: new Set(labels[label]!.split("__")),
+      }));
     });
     if (requested.length === 0) return {};
 
@@ -47,7 +52,9 @@ export const volumeZone: Plugin = {
           ({ label, zones }) =>
             !zones.has(node.labels[label] ?? node.labels[toStableLabel(label)] ?? ""),
         );
-        return zoneConflict ? reject("node(s) had no available volume zone", true) : undefined;
+        return zoneConflict
+          ? rejectUnresolvable("node(s) had no available volume zone")
+          : undefined;
       },
     };
   },

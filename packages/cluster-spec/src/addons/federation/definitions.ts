@@ -86,7 +86,7 @@ export const ClusterTaintPolicies = resourceType(
   "v1alpha1",
   "clustertaintpolicies",
   "ClusterTaintPolicy",
-  false,
+  { namespaced: false },
 );
 
 /**

@@ -90,7 +90,9 @@ export const apply = command({
 
     if (!flags.prune) return;
     const namespaces = new Set(
-      found.flatMap(({ kind, namespace }) => (kind.namespaced && namespace ? [namespace] : [])),
+      found
+        .filter(({ kind, namespace }) => kind.namespaced && namespace)
+        .map(({ namespace }) => namespace!),
     );
     if (context.explicitNamespace) namespaces.add(context.namespace);
     await prune(call, pruned, objects, namespaces, await resultPrinter(call));

@@ -120,9 +120,9 @@ export const setContext = command({
     }
     const before = config.contexts?.find((each) => each.name === name);
     const changes = Object.fromEntries(
-      (["cluster", "user", "namespace"] as const).flatMap((key) =>
-        given(key) ? [[key, flags[key]]] : [],
-      ),
+      (["cluster", "user", "namespace"] as const)
+        .filter((key) => given(key))
+        .map((key) => [key, flags[key]]),
     );
     const context = { cluster: "", user: "", ...before?.context, ...changes };
     const others = (config.contexts ?? []).filter((each) => each !== before);

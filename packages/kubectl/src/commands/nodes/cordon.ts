@@ -51,7 +51,7 @@ export async function resolveNodes(
 export async function setCordon(
   call: NodeCall,
   nodes: readonly ResourceInfo[],
-  cordoned: boolean,
+  { cordoned }: { cordoned: boolean },
 ): Promise<void> {
   const { flags, server, printErr } = call;
   const report = await createReporter(call);
@@ -77,7 +77,7 @@ export async function setCordon(
 const cordonCommand = (
   name: string,
   summary: string,
-  cordoned: boolean,
+  { cordoned }: { cordoned: boolean },
 ): Command<typeof NODE_FLAGS> =>
   command({
     name,
@@ -85,8 +85,8 @@ const cordonCommand = (
     usage: "NODE",
     flags: NODE_FLAGS,
     examples: [[`kubectl ${name} worker1`, summary]],
-    run: async (call) => setCordon(call, await resolveNodes(call, `${name} NODE`), cordoned),
+    run: async (call) => setCordon(call, await resolveNodes(call, `${name} NODE`), { cordoned }),
   });
 
-export const cordon = cordonCommand("cordon", "Mark nodes as unschedulable", true);
-export const uncordon = cordonCommand("uncordon", "Mark nodes as schedulable", false);
+export const cordon = cordonCommand("cordon", "Mark nodes as unschedulable", { cordoned: true });
+export const uncordon = cordonCommand("uncordon", "Mark nodes as schedulable", { cordoned: false });

@@ -40,7 +40,7 @@ export const drain = command({
   async run(call) {
     const { printErr } = call;
     const nodes = await resolveNodes(call, "drain NODE");
-    await setCordon(call, nodes, true);
+    await setCordon(call, nodes, { cordoned: true });
     const report = await createReporter(call);
     const pending: { name: string; error: unknown }[] = [];
     for (const node of nodes) {
@@ -77,7 +77,9 @@ async function drainNode(call: DrainCall, node: ResourceInfo): Promise<void> {
   }
   const remainingMs = deadline(call.env, flags.timeout);
   const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, remainingMs)));
-  const failed = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
+  const failed = results
+    .filter((result) => result.status === "rejected")
+    .map(({ reason }) => reason);
   if (failed.length > 0) throw new AggregateCommandError(failed);
 }
 

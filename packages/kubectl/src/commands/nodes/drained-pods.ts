@@ -30,18 +30,15 @@ export async function podsForDeletion(
 
   const grouped = (field: "warning" | "error"): [string, string][] => {
     const groups = Map.groupBy(results, ({ verdict }) => verdict[field]);
-    return [...groups].flatMap(([text, members]) =>
-      text === undefined
-        ? []
-        : [
-            [
-              text,
-              members
-                .map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`)
-                .join(", "),
-            ],
-          ],
-    );
+    const lists: [text: string, pods: string][] = [];
+    for (const [text, members] of groups) {
+      if (text === undefined) continue;
+      const names = members.map(
+        ({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`,
+      );
+      lists.push([text, names.join(", ")]);
+    }
+    return lists;
   };
 
   return {

@@ -176,18 +176,15 @@ function reorganized(
   const added = taints.length !== before.length;
 
   let removed = false;
-  const errors = remove.flatMap((taint) => {
+  const errors: CommandError[] = [];
+  for (const taint of remove) {
     const rest = taints.filter((each) => !matches(each, taint));
     removed = rest.length < taints.length;
     taints = rest;
-    return removed
-      ? []
-      : [
-          new CommandError(
-            `taint ${quote(taint.key + (taint.effect === "" ? "" : `:${taint.effect}`))} not found`,
-          ),
-        ];
-  });
+    if (removed) continue;
+    const name = taint.key + (taint.effect === "" ? "" : `:${taint.effect}`);
+    errors.push(new CommandError(`taint ${quote(name)} not found`));
+  }
   throwAll(errors);
 
   return {

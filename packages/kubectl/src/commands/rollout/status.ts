@@ -1,6 +1,6 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
-import { bool, duration, int, text } from "../../flags/flag.ts";
+import { boolOnByDefault, duration, int, text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { checkKind } from "../../rollout/kinds.ts";
@@ -17,7 +17,7 @@ export const status = command({
     revision: int("Fail if a different revision is being rolled out."),
     selector: text("Only objects with these labels.", "l"),
     timeout: duration("How long to wait. 0 means no timeout."),
-    watch: bool("Wait until the rollout is complete.", "w", true),
+    watch: boolOnByDefault("Wait until the rollout is complete.", "w"),
   },
   async run(call) {
     const { args, flags, namespace } = call;

@@ -2,7 +2,7 @@ import type { ConfigMap, Container } from "@flotilla/api";
 import { envVarNameErrors } from "@flotilla/api/names.ts";
 import { type Call, command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
-import { bool, list, repeated, text } from "../../flags/flag.ts";
+import { bool, boolOnByDefault, list, repeated, text } from "../../flags/flag.ts";
 import { hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
 import {
@@ -22,7 +22,7 @@ const FLAGS = {
   from: text("A config map or secret, whose values become variables."),
   keys: list("Only these keys of --from."),
   list: bool("Show the variables."),
-  overwrite: bool("Overwrite existing values.", undefined, true),
+  overwrite: boolOnByDefault("Overwrite existing values."),
   prefix: text("What the names of the new variables begin with."),
 };
 type EnvCall = Call<typeof FLAGS>;

@@ -109,8 +109,12 @@ export function lex(input: string): Token[] {
 
     push("open", open + 2);
     skip(inside);
-    const problem = lexAction(input, () => at, push, skip);
-    if (problem !== undefined) return fail(problem);
+    try {
+      lexAction(input, () => at, push, skip);
+    } catch (error) {
+      if (error instanceof ActionSyntaxError) return fail(error.message);
+      throw error;
+    }
   }
 
   push("end", at, "EOF");
@@ -125,33 +129,38 @@ function closeAt(input: string, at: number): { start: number; end: number } | un
   return { start: at + 2, end: at + 4 + space.length };
 }
 
-/** Lexes an action through its closing delimiter. Returns an error message if it is invalid. */
+/** An action of a template is malformed. The message is Go's. */
+class ActionSyntaxError extends Error {}
+
+/**
+ * Lexes an action through its closing delimiter.
+ * @throws ActionSyntaxError
+ */
 function lexAction(
   input: string,
   position: () => number,
   push: (type: TokenType, end: number, text?: string) => void,
   skip: (end: number) => void,
-): string | undefined {
+): void {
   let depth = 0;
   for (;;) {
     const at = position();
     const close = closeAt(input, at);
     if (close) {
-      if (depth > 0) return "unclosed left paren";
+      if (depth > 0) throw new ActionSyntaxError("unclosed left paren");
       skip(close.start);
       push("close", close.end, "}}");
-      return undefined;
+      return;
     }
-    if (at >= input.length) return "unclosed action";
+    if (at >= input.length) throw new ActionSyntaxError("unclosed action");
     const found = tokenAt(input, at);
-    if (typeof found === "string") return found;
     if (input[at] === "(") depth++;
-    if (input[at] === ")" && --depth < 0) return "unexpected right paren";
+    if (input[at] === ")" && --depth < 0) throw new ActionSyntaxError("unexpected right paren");
     push(found.type, found.end);
   }
 }
 
-function tokenAt(input: string, at: number): { type: TokenType; end: number } | string {
+function tokenAt(input: string, at: number): { type: TokenType; end: number } {
   for (const [type, pattern] of PATTERNS) {
     pattern.lastIndex = at;
     const [text] = pattern.exec(input) ?? [];
@@ -168,23 +177,24 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     if (type === "number") {
       WORD_HERE.lastIndex = end;
       const [next] = WORD_HERE.exec(input) ?? [];
-      return next ? `bad number syntax: ${quote(text + next)}` : { type, end };
+      if (next) throw new ActionSyntaxError(`bad number syntax: ${quote(text + next)}`);
+      return { type, end };
     }
     if (type === "identifier" || type === "field" || type === "variable") {
       TERMINATOR.lastIndex = end;
-      if (!TERMINATOR.test(input)) return `bad character ${codePoint(input, end)}`;
+      if (!TERMINATOR.test(input)) {
+        throw new ActionSyntaxError(`bad character ${codePoint(input, end)}`);
+      }
       return { type: type === "identifier" ? wordType(text) : type, end };
     }
     return { type, end };
   }
 
   const char = input.charAt(at);
-  return (
-    UNFINISHED[char] ??
-    (/[\x20-\x7e]/.test(char)
-      ? { type: "mark", end: at + 1 }
-      : `unrecognized character in action: ${codePoint(input, at)}`)
-  );
+  const unfinished = UNFINISHED[char];
+  if (unfinished !== undefined) throw new ActionSyntaxError(unfinished);
+  if (/[\x20-\x7e]/.test(char)) return { type: "mark", end: at + 1 };
+  throw new ActionSyntaxError(`unrecognized character in action: ${codePoint(input, at)}`);
 }
 
 const wordType = (word: string): TokenType =>

@@ -61,13 +61,13 @@ export const statefulSets = defineResource(StatefulSets, {
   strategy: {
     tracksGeneration: true,
     // The name is the start of each pod's hostname.
-    nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
+    nameErrors: (name, { isPrefix }) => dns1123LabelErrors(isPrefix ? asPrefix(name) : name),
     prepareForCreate(set) {
       set.status = withCounts<NonNullable<StatefulSet["status"]>>(undefined, COUNTS);
     },
-    validateCreate: (set, errors) => validateStatefulSet(set, true, errors),
+    validateCreate: (set, errors) => validateStatefulSet(set, { isNew: true }, errors),
     validateUpdate(set, old, errors) {
-      validateStatefulSet(set, false, errors);
+      validateStatefulSet(set, { isNew: false }, errors);
       validateStatefulSetUpdate(set, old, errors);
     },
     warnings(set: StatefulSet, old) {

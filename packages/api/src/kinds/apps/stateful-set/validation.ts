@@ -27,7 +27,7 @@ const MUTABLE_LAST = ["persistentVolumeClaimRetentionPolicy", "minReadySeconds"]
  */
 export function validateStatefulSet(
   { spec }: StatefulSet,
-  isNew: boolean,
+  { isNew }: { isNew: boolean },
   errors: FieldErrors,
 ): void {
   const given: Partial<Spec> = spec ?? {};

@@ -1,18 +1,23 @@
 /** Parses the index lists of Indexed Jobs, such as "0-2,5". */
 
+/** A list of indexes is malformed. The message is upstream's. */
+export class IndexListError extends Error {}
+
 /**
- * Returns the number of indexes in a list such as "0-2,5" (here 4), or an error message. They must
- * be ascending and less than `completions`.
+ * Returns the number of indexes in a list such as "0-2,5" (here 4).
+ * @throws IndexListError unless the indexes are ascending and less than `completions`
  */
-export function countIndexes(text: string, completions: number): number | string {
+export function countIndexes(text: string, completions: number): number {
   if (text === "") return 0;
   let last = -1;
   let total = 0;
   for (const part of text.split(",")) {
-    const interval = parseInterval(part, completions);
-    if (typeof interval === "string") return interval;
-    const { low, high } = interval;
-    if (low <= last) return `non-increasing order, previous: ${last}, current: ${low}`;
+    const problem = findIntervalProblem(part, completions);
+    if (problem !== undefined) throw new IndexListError(problem);
+    const { low, high } = parseInterval(part);
+    if (low <= last) {
+      throw new IndexListError(`non-increasing order, previous: ${last}, current: ${low}`);
+    }
     total += high - low + 1;
     last = high;
   }
@@ -47,11 +52,17 @@ interface Interval {
 const parseIntervals = (text: string, completions: number): Interval[] =>
   text
     .split(",")
-    .map((part) => parseInterval(part, completions))
-    .filter((interval) => typeof interval !== "string");
+    .filter((part) => findIntervalProblem(part, completions) === undefined)
+    .map(parseInterval);
 
-/** Parses an interval such as "0-2" or "5", or returns an error message. */
-function parseInterval(part: string, completions: number): Interval | string {
+/** Parses an interval such as "0-2" or "5", whose limits must be numbers. */
+function parseInterval(part: string): Interval {
+  const [low, high = low] = part.split("-").map(Number) as [number, number?];
+  return { low, high };
+}
+
+/** Returns why an interval such as "0-2" or "5" is invalid, or undefined if it is valid. */
+function findIntervalProblem(part: string, completions: number): string | undefined {
   const limits = part.split("-");
   if (limits.length > 2) {
     return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
@@ -62,8 +73,8 @@ function parseInterval(part: string, completions: number): Interval | string {
     }
     if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;
   }
-  const [low, high = low] = limits.map(Number) as [number, number?];
+  const { low, high } = parseInterval(part);
   return limits.length === 2 && low >= high
     ? `non-increasing order, previous: ${low}, current: ${high}`
-    : { low, high };
+    : undefined;
 }

@@ -8,7 +8,7 @@ import { asSent } from "../../../schema/as-sent.ts";
 import { nonNegative } from "../../../validation/common.ts";
 import { repeatedIndexes } from "../../../validation/repeats.ts";
 import type { Job } from "../types.ts";
-import { countIndexes } from "./indexes.ts";
+import { countIndexes, IndexListError } from "./indexes.ts";
 
 type JobSpec = Partial<NonNullable<Job["spec"]>>;
 type FailureRule = NonNullable<JobSpec["podFailurePolicy"]>["rules"][number];
@@ -165,8 +165,11 @@ function validateIndexes(
   errors: FieldErrors,
 ): number {
   if (byteLength(text) > MAX_INDEXES_BYTES) errors.tooLong(field, MAX_INDEXES_BYTES);
-  const total = countIndexes(text, completions);
-  if (typeof total === "number") return total;
-  errors.invalid(field, text, `error parsing succeededIndexes: ${total}`);
-  return 0;
+  try {
+    return countIndexes(text, completions);
+  } catch (error) {
+    if (!(error instanceof IndexListError)) throw error;
+    errors.invalid(field, text, `error parsing succeededIndexes: ${error.message}`);
+    return 0;
+  }
 }

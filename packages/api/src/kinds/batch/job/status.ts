@@ -8,7 +8,7 @@ import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { FIELD_IMMUTABLE, nonNegative } from "../../../validation/common.ts";
 import type { Job } from "../types.ts";
-import { countIndexes, firstShared } from "./indexes.ts";
+import { countIndexes, firstShared, IndexListError } from "./indexes.ts";
 
 type Status = NonNullable<Job["status"]>;
 
@@ -174,9 +174,11 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
 
   const parse = (name: "completedIndexes" | "failedIndexes", text: string) => {
     if (completions === undefined) return;
-    const total = countIndexes(text, completions);
-    if (typeof total === "string") {
-      errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
+    try {
+      countIndexes(text, completions);
+    } catch (error) {
+      if (!(error instanceof IndexListError)) throw error;
+      errors.invalid(`status.${name}`, text, `error parsing ${name}: ${error.message}`);
     }
   };
 

@@ -15,9 +15,9 @@ export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
   for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of listTerms(spec)) {
     if (!labelSelector) continue;
     const requirements = (keys: readonly string[], operator: string) =>
-      keys.flatMap((key) =>
-        labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }],
-      );
+      keys
+        .filter((key) => labels[key] !== undefined)
+        .map((key) => ({ key, operator, values: [labels[key]!] }));
     const added = [
       ...requirements(matchLabelKeys, "In"),
       ...requirements(mismatchLabelKeys, "NotIn"),

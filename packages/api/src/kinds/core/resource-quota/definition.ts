@@ -33,16 +33,19 @@ export const resourceQuotas = defineResource(ResourceQuotas, {
  */
 function warnings({ spec }: ResourceQuota): string[] {
   const hard = spec?.hard ?? {};
-  return ["cpu", "memory", "ephemeral-storage"].flatMap((resource) => {
+  const warnings: string[] = [];
+  for (const resource of ["cpu", "memory", "ephemeral-storage"]) {
     const isShort = resource !== "ephemeral-storage" && hard[`requests.${resource}`] === undefined;
     const name = isShort ? resource : `requests.${resource}`;
     const request = hard[name];
     const limit = hard[`limits.${resource}`];
-    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0) {
-      return [];
+    if (request && limit && compareQuantity(parseQuantity(request), parseQuantity(limit)) > 0) {
+      warnings.push(
+        `ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`,
+      );
     }
-    return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
-  });
+  }
+  return warnings;
 }
 
 /**

@@ -69,7 +69,7 @@ export const services = defineResource(Services, {
   },
   strategy: {
     allowCreateOnUpdate: true,
-    nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
+    nameErrors: (name, { isPrefix }) => dns1123LabelErrors(isPrefix ? asPrefix(name) : name),
     prepareForCreate(service) {
       service.status = { loadBalancer: {} };
       normalizeClusterIps(service.spec, undefined);

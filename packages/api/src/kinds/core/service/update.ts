@@ -131,4 +131,4 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
 
 const isLoadBalancer = ({ type }: Spec): boolean => type === "LoadBalancer";
 const listNodePorts = ({ ports }: Spec): number[] =>
-  (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);
+  (ports ?? []).map(({ nodePort }) => nodePort).filter((nodePort) => nodePort !== undefined);

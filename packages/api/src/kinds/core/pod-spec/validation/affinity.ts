@@ -52,7 +52,7 @@ function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: Fie
   (affinity[PREFERRED] ?? []).forEach(({ weight, preference }, index) => {
     const at = `${field}.${PREFERRED}[${index}]`;
     validateWeight(weight, at, errors);
-    validateNodeTerm(preference ?? {}, `${at}.preference`, errors, false);
+    validateNodeTerm(preference ?? {}, `${at}.preference`, errors, { isRequired: false });
   });
 }
 
@@ -67,7 +67,7 @@ export function validateNodeSelector(
     errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");
   }
   terms.forEach((term, index) => {
-    validateNodeTerm(term, `${field}.nodeSelectorTerms[${index}]`, errors, true);
+    validateNodeTerm(term, `${field}.nodeSelectorTerms[${index}]`, errors, { isRequired: true });
   });
 }
 
@@ -79,7 +79,7 @@ function validateNodeTerm(
   term: NodeTerm,
   field: string,
   errors: FieldErrors,
-  isRequired: boolean,
+  { isRequired }: { isRequired: boolean },
 ): void {
   (term.matchExpressions ?? []).forEach((requirement, index) => {
     const at = `${field}.matchExpressions[${index}]`;

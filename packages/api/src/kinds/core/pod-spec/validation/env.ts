@@ -45,7 +45,11 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
       }
       // Upstream checks the name as a prefix, so it may end in a hyphen.
       else {
-        errors.invalidEach(`${at}.${name}.name`, ref, subdomainName(ref, ref !== "-"));
+        errors.invalidEach(
+          `${at}.${name}.name`,
+          ref,
+          subdomainName(ref, { isPrefix: ref !== "-" }),
+        );
       }
     }
 
@@ -118,7 +122,12 @@ function validateSource(
 ): void {
   if (source.fieldRef) validateFieldRef(source.fieldRef, ENV_FIELDS, `${field}.fieldRef`, errors);
   if (source.resourceFieldRef) {
-    validateResourceRef(source.resourceFieldRef, false, `${field}.resourceFieldRef`, errors);
+    validateResourceRef(
+      source.resourceFieldRef,
+      { inFile: false },
+      `${field}.resourceFieldRef`,
+      errors,
+    );
   }
 
   for (const name of ["configMapKeyRef", "secretKeyRef"] as const) {

@@ -115,7 +115,7 @@ interface ResourceRef {
  */
 export function validateResourceRef(
   ref: ResourceRef,
-  inFile: boolean,
+  { inFile }: { inFile: boolean },
   field: string,
   errors: FieldErrors,
 ): void {

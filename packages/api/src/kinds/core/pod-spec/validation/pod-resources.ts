@@ -29,7 +29,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
   if (claims) {
     validateUsedClaims(
       claims,
-      new Set(spec.resourceClaims?.flatMap(({ name }) => name || [])),
+      new Set(spec.resourceClaims?.map(({ name }) => name).filter(Boolean)),
       `${field}.claims`,
       errors,
     );

@@ -34,7 +34,12 @@ function validateFile(file: DownwardFile, field: string, errors: FieldErrors): v
       );
     }
   } else if (file.resourceFieldRef) {
-    validateResourceRef(file.resourceFieldRef, true, `${field}.resourceFieldRef`, errors);
+    validateResourceRef(
+      file.resourceFieldRef,
+      { inFile: true },
+      `${field}.resourceFieldRef`,
+      errors,
+    );
   } else {
     errors.required(field, "one of fieldRef and resourceFieldRef is required");
   }

@@ -131,10 +131,10 @@ export const deprecatedTermLabels = (
 
 /** Warns about deprecated and removed volume plugins. */
 export const deprecatedSources = (volume: object, field: string): string[] =>
-  Object.keys(volume).flatMap((source) => {
-    const why = VOLUMES.get(source);
-    // Upstream's message spells the field differently.
-    return why === undefined
-      ? []
-      : [`${field}.${source === "storageos" ? "storageOS" : source}: ${why}`];
-  });
+  Object.keys(volume)
+    .filter((source) => VOLUMES.has(source))
+    .map((source) => {
+      // Upstream's message spells the field differently.
+      const spelling = source === "storageos" ? "storageOS" : source;
+      return `${field}.${spelling}: ${VOLUMES.get(source)}`;
+    });

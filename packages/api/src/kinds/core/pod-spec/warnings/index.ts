@@ -36,9 +36,9 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
       (index) => `${at}.hostAliases[${index}].ip: duplicate ip`,
     ),
     ...repeated(names, (index) => `${at}.imagePullSecrets[${index}].name: duplicate name`),
-    ...names.flatMap((name, index) =>
-      name === "" ? [`${at}.imagePullSecrets[${index}].name: invalid empty name ""`] : [],
-    ),
+    ...[...names.keys()]
+      .filter((index) => names[index] === "")
+      .map((index) => `${at}.imagePullSecrets[${index}].name: invalid empty name ""`),
     ...fractionalByteWarnings(spec.overhead, BYTES, `${at}.overhead`),
     ...seccompWarnings(spec, annotations, root),
     ...containers.flatMap(([fieldPath, container]) => [
@@ -84,9 +84,11 @@ const firstIndexes = (names: readonly string[]): Map<string, number> =>
 
 function repeated(names: readonly string[], text: (index: number) => string): string[] {
   const first = firstIndexes(names);
-  return names.flatMap((name, index) =>
-    first.get(name) !== index ? [`${text(index)} ${JSON.stringify(name)}`] : [],
-  );
+  const warnings: string[] = [];
+  for (const [index, name] of names.entries()) {
+    if (first.get(name) !== index) warnings.push(`${text(index)} ${JSON.stringify(name)}`);
+  }
+  return warnings;
 }
 
 /** A term without a selector means no pod at all. Many users expect all pods. */
@@ -107,9 +109,9 @@ function nullSelectorWarnings({ affinity }: PodSpec, at: string): string[] {
         ] as const,
     ),
   ]);
-  return terms.flatMap(([field, { labelSelector }]) =>
-    labelSelector ? [] : [nullSelector(`${at}.${field}`)],
-  );
+  return terms
+    .filter(([, { labelSelector }]) => !labelSelector)
+    .map(([field]) => nullSelector(`${at}.${field}`));
 }
 
 const BYTES = ["memory", "ephemeral-storage"];
@@ -126,12 +128,14 @@ const fractionalBytes = ({ resources }: Container, fieldPath: string): string[] 
  */
 function shadowedEnvWarnings({ env = [] }: Container, fieldPath: string): string[] {
   const first = firstIndexes(env.map(({ name }) => name));
-  return env.flatMap(({ name, value = "", valueFrom }, index) => {
-    if (first.get(name) === index) return [];
+  const warnings: string[] = [];
+  for (const [index, { name, value = "", valueFrom }] of env.entries()) {
+    if (first.get(name) === index) continue;
     const reference = `$(${name})`;
-    if (!valueFrom && value !== reference && value.includes(reference)) return [];
-    return [
+    if (!valueFrom && value !== reference && value.includes(reference)) continue;
+    warnings.push(
       `${fieldPath}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`,
-    ];
-  });
+    );
+  }
+  return warnings;
 }

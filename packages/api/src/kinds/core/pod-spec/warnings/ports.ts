@@ -68,13 +68,12 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
   });
 
   const byName = new Map(ports.toReversed().map(({ name, field }) => [name, field]));
-  const sameName = ports.flatMap(({ name, field }) => {
-    const first = byName.get(name);
-    if (!name || first === field) return [];
-    return [
-      `${field}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`,
-    ];
-  });
+  const sameName = ports
+    .filter(({ name, field }) => name && byName.get(name) !== field)
+    .map(({ name, field }) => {
+      const first = byName.get(name);
+      return `${field}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`;
+    });
 
   return [...sameNumber, ...sameName];
 }
