@@ -353,7 +353,7 @@ test("workspaces have only allowed imports", () => {
 test("imports between top-level directories point one way", () => {
   const directories = new Map(WORKSPACES.map((each) => [each.manifest.name, each.directory]));
   const getLevel = (path: string) => {
-    const level = TOP_LEVEL_ORDER.findIndex((name) => path.startsWith(`${name}/`));
+    const level = TOP_LEVEL_ORDER.indexOf(path.split("/")[0]!);
     assert.notEqual(level, -1, `add the directory of ${path} to TOP_LEVEL_ORDER`);
     return level;
   };
