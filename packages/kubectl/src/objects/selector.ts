@@ -22,6 +22,8 @@ export function parseSelector(text: string): LabelSelector {
     if (!(error instanceof SelectorSyntaxError)) throw error;
     throw new CommandError(
       `couldn't parse the selector string ${JSON.stringify(text)}: ${error.message}`,
+      1,
+      { cause: error },
     );
   }
   const equal = requirements.filter(({ operator }) => operator === "=" || operator === "==");
