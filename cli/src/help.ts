@@ -66,13 +66,13 @@ export function groupCommands(program: Command): void {
     subcommandDescription: (command) =>
       defaults.subcommandDescription(command) +
       (examples.has(command) ? `\n  $ ${examples.get(command)}` : ""),
-    groupItems: (all, visible, groupOf) => {
+    groupItems: (all, visible, getGroup) => {
       const rank = (item: unknown) =>
         examples.has(item as Command) ? order.indexOf(item as Command) : order.length;
       const groups = defaults.groupItems(
         all,
         visible.toSorted((a, b) => rank(a) - rank(b)),
-        groupOf,
+        getGroup,
       );
       return new Map([...groups].sort(([a], [b]) => headings.indexOf(a) - headings.indexOf(b)));
     },

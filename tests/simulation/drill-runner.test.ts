@@ -362,7 +362,7 @@ describe("a learner", () => {
 });
 
 describe("the proof", () => {
-  async function problemsOf(catalog: Catalog, name: string): Promise<string> {
+  async function describeProblems(catalog: Catalog, name: string): Promise<string> {
     const { trials } = planTrials(catalog, SIZE, { names: [name], seed: 1, symptomTimeoutMs: 0 });
     assert.ok(trials.length >= 2);
     const problems: string[] = [];
@@ -404,6 +404,6 @@ describe("the proof", () => {
   ];
   for (const [title, overrides, problem] of FLAWS) {
     test(`finds ${title}`, async () =>
-      assert.match(await problemsOf(toyCatalog(overrides), "a"), problem));
+      assert.match(await describeProblems(toyCatalog(overrides), "a"), problem));
   }
 });

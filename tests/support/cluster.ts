@@ -304,7 +304,7 @@ export class TestCluster {
   }
 
   /** Returns the leader of a component such as "etcd". Waits if an election is in progress. */
-  leaderOf(component: string) {
+  waitForLeader(component: string) {
     return eventually(`${component} has a leader`, async () =>
       (await this.status()).components.find(
         ({ name, leader }) => leader && name.startsWith(`${component}-`),

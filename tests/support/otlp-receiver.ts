@@ -73,9 +73,9 @@ function decodeRequest(request: Buffer): ReceivedSpan[] {
 }
 
 function decodeAttributes(message: Buffer, number: number): Record<string, string> {
-  const textOf = (value: Buffer) => (fields(value, 3)[0] ?? field(value, 1)).toString();
+  const getText = (value: Buffer) => (fields(value, 3)[0] ?? field(value, 1)).toString();
   return Object.fromEntries(
-    fields(message, number).map((pair) => [field(pair, 1).toString(), textOf(field(pair, 2))]),
+    fields(message, number).map((pair) => [field(pair, 1).toString(), getText(field(pair, 2))]),
   );
 }
 

@@ -123,7 +123,7 @@ export class FaultController {
 
   private async reconcile(object: Stored<ChaosObject>): Promise<Result> {
     const { clock, events } = this.deps;
-    const state = await this.injectionsOf(object);
+    const state = await this.getInjections(object);
     const isInstant = this.kind.isInstant(object.spec);
     const desired = desiredState(object, clock.now(), { isInstant });
 
@@ -334,7 +334,7 @@ export class FaultController {
         return applied(message);
       }
 
-      const active = await LeasedFault.begin(control, clock, injection.fault, this.ownerOf(key));
+      const active = await LeasedFault.begin(control, clock, injection.fault, this.getOwner(key));
       activeFaults.set(id, active);
       active.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), {
         once: true,
@@ -353,11 +353,11 @@ export class FaultController {
   }
 
   /** Names the object in `flotilla chaos ls`. */
-  private ownerOf(key: string): string {
+  private getOwner(key: string): string {
     return `${this.kind.name} ${key}`;
   }
 
-  private async injectionsOf(object: Stored<ChaosObject>): Promise<InjectionState> {
+  private async getInjections(object: Stored<ChaosObject>): Promise<InjectionState> {
     const key = selfKey(object) as string;
     const uid = object.metadata.uid;
     const known = this.injections.get(key);
@@ -365,7 +365,7 @@ export class FaultController {
     await this.forget(key);
     // Faults of a crashed predecessor last until their leases expire, which could outlive the
     // object.
-    await this.deps.control.healOwned(this.ownerOf(key));
+    await this.deps.control.healOwned(this.getOwner(key));
     const state: InjectionState = {
       uid,
       activeFaults: new Map(),

@@ -45,7 +45,7 @@ test("beyond 1,000 pods, those on hollow nodes are only counted, and cause no ev
     entries: { "unlisted/hollow-1": { ready: 199, waiting: 1 } },
     events: [],
   });
-  assert.equal(view.keyOf?.(unready), undefined);
+  assert.equal(view.getKey?.(unready), undefined);
   for (let n = 1000; n < 1200; n++) view.delete("default", `web-${n}`, 2);
   assert.deepEqual(live.take(2), { at: 2, entries: { "unlisted/hollow-1": null }, events: [] });
 });

@@ -59,7 +59,7 @@ export function experimentRoutes({
     env: hostEnvironment(layout, install),
   });
 
-  const fileOf = (request: ExperimentRequest): string => {
+  const getFile = (request: ExperimentRequest): string => {
     if ("file" in request) {
       const file = join(examples, basename(String(request.file)));
       if (!existsSync(file)) throw new UsageError(`there is no experiment "${request.file}"`);
@@ -103,7 +103,7 @@ export function experimentRoutes({
       const other = running()[0] ?? starting;
       if (other) throw new UsageError(`the experiment ${other.experiment} is already running`);
 
-      const file = fileOf(body as ExperimentRequest);
+      const file = getFile(body as ExperimentRequest);
       const { command, env } = flotilla();
       // The experiment survives flotillad. The next flotillad finds it by its record in
       // `runningDir`.

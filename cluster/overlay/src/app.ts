@@ -20,7 +20,7 @@ export interface OverlayDeps {
    */
   writeCniConfig(pods: string, isFlotillaKubelet: boolean): void;
   /** Returns the MTU of the host's underlay interface. */
-  mtuOf(host: string | undefined): number;
+  getMtu(host: string | undefined): number;
 }
 
 /**
@@ -129,7 +129,7 @@ export class Overlay {
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one
     // needs.
     this.link = link;
-    const mtu = this.deps.mtuOf(local.host) - link.overheadBytes;
+    const mtu = this.deps.getMtu(local.host) - link.overheadBytes;
     await this.deps.ip(
       `link set ${device} address ${local.mac} mtu ${mtu}`,
       `link set ${device} up`,

@@ -45,7 +45,7 @@ export class FrameCipher {
     }
     this.secret = secret;
     this.header = Buffer.concat([random.bytes(SESSION_BYTES), Buffer.alloc(COUNTER_BYTES)]);
-    this.key = this.keyOf(this.header.subarray(0, SESSION_BYTES));
+    this.key = this.deriveKey(this.header.subarray(0, SESSION_BYTES));
   }
 
   seal(frame: Uint8Array): Uint8Array[] {
@@ -61,7 +61,7 @@ export class FrameCipher {
 
     const name = datagram.toString("latin1", 0, SESSION_BYTES);
     const known = this.sessions.get(name);
-    const key = known?.key ?? this.keyOf(datagram.subarray(0, SESSION_BYTES));
+    const key = known?.key ?? this.deriveKey(datagram.subarray(0, SESSION_BYTES));
     const counter = Number(datagram.readBigUInt64BE(SESSION_BYTES));
     if (
       known &&
@@ -96,7 +96,7 @@ export class FrameCipher {
     if (this.sessions.size > MAX_SESSIONS) deleteOldest(this.sessions);
   }
 
-  private keyOf(session: Buffer): Buffer {
+  private deriveKey(session: Buffer): Buffer {
     return Buffer.from(hkdfSync("sha256", this.secret, session, "flotilla pod network", KEY_BYTES));
   }
 }

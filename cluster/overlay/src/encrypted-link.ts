@@ -44,14 +44,14 @@ export async function createEncryptedLink(
       // that this host is reachable.
       if (found === "moved") sendKeepalive(sender, endpoint);
       if (target !== self) {
-        send(datagram, hosts.endpointOf(target, nowMs));
+        send(datagram, hosts.findEndpoint(target, nowMs));
       } else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) {
         write(frame);
       }
     });
 
     return (frame) => {
-      const endpoint = hosts.endpointOf(destinationMac(frame), clock.monotonic());
+      const endpoint = hosts.findEndpoint(destinationMac(frame), clock.monotonic());
       if (endpoint) send(cipher.seal(frame), endpoint);
     };
   });

@@ -94,7 +94,7 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       ...deps,
       nodes: informers.informer(Nodes),
       ip: runIp,
-      mtuOf: readMtu,
+      getMtu: readMtu,
       writeCniConfig(pods, isFlotillaKubelet) {
         if (!isFlotillaKubelet || flags["cni-config"] === "always") {
           writeCniConfig(flags["cni-conf-dir"], cniConfig(pods));

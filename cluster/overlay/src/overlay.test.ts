@@ -72,7 +72,7 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
     nodes,
     ip,
     createLink: async () => link,
-    mtuOf: () => 1500,
+    getMtu: () => 1500,
     writeCniConfig,
   };
   new Overlay(deps, { device: "vx0", nodeName: "a" });
@@ -150,7 +150,7 @@ test("a link whose configuration has failed is closed before the retry opens its
     nodes: informers.informer(Nodes),
     ip,
     createLink,
-    mtuOf: () => 1500,
+    getMtu: () => 1500,
     writeCniConfig() {},
   };
   const overlay = new Overlay(deps, { device: "vx0", nodeName: "a" });

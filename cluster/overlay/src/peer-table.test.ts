@@ -21,37 +21,40 @@ const at = (address: string, port = PORT) => ({ address, port });
 function knownBy(
   local: Peer,
   observed: [Peer, ReturnType<typeof at>][],
-): { table: PeerTable; endpointOf(peer: Peer, nowMs?: number): unknown } {
+): { table: PeerTable; findEndpoint(peer: Peer, nowMs?: number): unknown } {
   const table = new PeerTable(local, PORT);
   table.change(
     [],
     [berlin, paris, home, cabin].filter((other) => other !== local),
   );
   for (const [{ mac }, endpoint] of observed) table.observe(macToHex(mac), endpoint, 0);
-  return { table, endpointOf: ({ mac }, nowMs = 1_000) => table.endpointOf(macToHex(mac), nowMs) };
+  return {
+    table,
+    findEndpoint: ({ mac }, nowMs = 1_000) => table.findEndpoint(macToHex(mac), nowMs),
+  };
 }
 
 test("replies to a host behind NAT go to the source of its datagrams", () => {
-  const { endpointOf } = knownBy(berlin, [[home, at("2.0.0.1", 4711)]]);
-  assert.deepEqual(endpointOf(paris), at("1.0.0.2"));
-  assert.deepEqual(endpointOf(home), at("2.0.0.1", 4711));
-  assert.equal(endpointOf(cabin), undefined, "it hasn't sent anything yet");
+  const { findEndpoint } = knownBy(berlin, [[home, at("2.0.0.1", 4711)]]);
+  assert.deepEqual(findEndpoint(paris), at("1.0.0.2"));
+  assert.deepEqual(findEndpoint(home), at("2.0.0.1", 4711));
+  assert.equal(findEndpoint(cabin), undefined, "it hasn't sent anything yet");
 });
 
 test("two hosts behind different NATs use a forwarder that both reach, and fail over when it goes silent", () => {
-  const { table, endpointOf } = knownBy(home, [
+  const { table, findEndpoint } = knownBy(home, [
     [berlin, at("1.0.0.1")],
     [paris, at("1.0.0.2")],
     [cabin, at("1.0.0.1")],
   ]);
-  assert.deepEqual(endpointOf(cabin), at("1.0.0.1"));
+  assert.deepEqual(findEndpoint(cabin), at("1.0.0.1"));
   table.observe(macToHex(paris.mac), at("1.0.0.2"), 30_000);
-  assert.deepEqual(endpointOf(cabin, 40_000), at("1.0.0.2"));
+  assert.deepEqual(findEndpoint(cabin, 40_000), at("1.0.0.2"));
 });
 
 test("a host behind NAT reaches an unresponsive host through a responsive one", () => {
-  const { table, endpointOf } = knownBy(home, [[berlin, at("1.0.0.1")]]);
-  assert.deepEqual(endpointOf(paris), at("1.0.0.1"));
+  const { table, findEndpoint } = knownBy(home, [[berlin, at("1.0.0.1")]]);
+  assert.deepEqual(findEndpoint(paris), at("1.0.0.1"));
   const keepalives = table.keepalives(1_000).filter(({ target }) => target === macToHex(paris.mac));
   assert.deepEqual(
     keepalives.map(({ endpoint }) => endpoint),

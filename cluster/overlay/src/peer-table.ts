@@ -71,7 +71,7 @@ export class PeerTable {
   }
 
   /** Returns where to send a peer's datagrams, or undefined if there is no path yet. */
-  endpointOf(target: string, nowMs: number): Endpoint | undefined {
+  findEndpoint(target: string, nowMs: number): Endpoint | undefined {
     const host = this.hosts.get(target);
     if (!host || !this.isBehindNat || this.isReachable(host, nowMs)) return host?.endpoint;
     return this.forwarder(nowMs) ?? host.endpoint;
@@ -85,7 +85,7 @@ export class PeerTable {
     return [...this.hosts].flatMap(([target, { address }]) => {
       const local =
         this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
-      const endpoint = this.endpointOf(target, nowMs);
+      const endpoint = this.findEndpoint(target, nowMs);
       const endpoints = [local, endpoint?.address === local?.address ? undefined : endpoint];
       return endpoints
         .filter((endpoint) => endpoint !== undefined)

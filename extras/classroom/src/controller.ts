@@ -62,7 +62,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
       const plan = planClassroom({
         classroom,
         sets: sets.lister.list({ namespace }),
-        objectsOf: clusterRenderer(template, tokenKey, classroom),
+        renderObjects: clusterRenderer(template, tokenKey, classroom),
         labsDone: (student) =>
           labsDone(
             results.lister.get(`${clusterName(name, student)}-results`, namespace),

@@ -47,8 +47,8 @@ function App() {
       data-connection={connection}
       data-panel={dashboard.panel.value}
       style={{
-        "--side-width": `${dashboard.layout.sizeOf(side)}vw`,
-        "--terminal-height": `${dashboard.layout.sizeOf(terminalPane)}dvh`,
+        "--side-width": `${dashboard.layout.getSize(side)}vw`,
+        "--terminal-height": `${dashboard.layout.getSize(terminalPane)}dvh`,
       }}
     >
       {dashboard.deps.hasNavigation && <PlaygroundLinks />}

@@ -145,10 +145,10 @@ export class FileTree {
   }
 
   /** Returns the sorted paths that match a glob such as "/data/*.txt". */
-  match(pattern: string, patternOf: (text: string) => RegExp): string[] {
+  match(pattern: string, compilePattern: (text: string) => RegExp): string[] {
     let found = [""];
     for (const part of splitPath(pattern)) {
-      const requested = patternOf(part);
+      const requested = compilePattern(part);
       found = found.flatMap((path) => {
         const dir = this.find(path);
         if (!(dir instanceof Directory)) return [];

@@ -413,11 +413,11 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
  * value.
  */
 function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
-  const specOf = (of: KubeObject) =>
+  const getSpec = (of: KubeObject) =>
     Object.fromEntries(
       Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)),
     );
-  return !semanticEqual(def.schema, specOf(obj), specOf(old));
+  return !semanticEqual(def.schema, getSpec(obj), getSpec(old));
 }
 
 /**

@@ -247,9 +247,9 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
         canTake(spec, component, name) && isFaster(values[name] ?? upstream, upstream),
     );
   };
-  const componentsOf = ({ flags }: Shortcut) => Object.keys(flags) as Tunable[];
+  const listComponents = ({ flags }: Shortcut) => Object.keys(flags) as Tunable[];
   return SHORTCUTS.filter((shortcut) =>
-    componentsOf(shortcut).some((component) => isOn(shortcut, component)),
+    listComponents(shortcut).some((component) => isOn(shortcut, component)),
   ).map(({ name }) => name);
 }
 
@@ -260,6 +260,8 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
  */
 function isFaster(value: string, upstream: string): boolean {
   if (upstream === "false") return /^(1|t|true)$/i.test(value);
-  const amountOf = (text: string) => parseDuration(text) ?? Number(text);
-  return amountOf(upstream) === 0 ? amountOf(value) > 0 : amountOf(value) < amountOf(upstream);
+  const parseAmount = (text: string) => parseDuration(text) ?? Number(text);
+  return parseAmount(upstream) === 0
+    ? parseAmount(value) > 0
+    : parseAmount(value) < parseAmount(upstream);
 }

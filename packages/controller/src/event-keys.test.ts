@@ -59,7 +59,7 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
       matchesLabelSelector(spec?.selector, metadata.labels),
   );
 
-  for (const [keysOf, metadata, expected] of [
+  for (const [listKeys, metadata, expected] of [
     [selfKey, {}, "a/x"],
     [controllerKey(Jobs), ownedBy("Job", "j"), "a/j"],
     [controllerKey(Jobs), ownedBy("ReplicaSet", "r"), ""],
@@ -69,7 +69,7 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
     [selecting, { labels: { app: "db" } }, ""],
   ] as const) {
     const { source, keys, emit } = setup();
-    keyEvents(source, keysOf, (key) => keys.push(key));
+    keyEvents(source, listKeys, (key) => keys.push(key));
     assert.equal(
       emit((to) => to.add!(pod("x", metadata))),
       expected,

@@ -81,14 +81,14 @@ export const claimantKeys =
  */
 export function keyEvents<T>(
   source: EventSource<T>,
-  keysOf: KeysOf<T>,
+  listKeys: KeysOf<T>,
   enqueue: (key: string) => void,
   { on = ["add", "update", "delete"], changed }: WatchOptions<T> = {},
 ): () => void {
   const add = (...states: Stored<T>[]) => {
     // A worker may pick up a key immediately. If the key were enqueued again after that, the object
     // would be reconciled twice.
-    const keys = new Set(states.flatMap((object) => toKeyList(keysOf(object))));
+    const keys = new Set(states.flatMap((object) => toKeyList(listKeys(object))));
     for (const key of keys) enqueue(key);
   };
   return source.subscribe({

@@ -95,10 +95,10 @@ export class Reconciler {
    * Enqueues the keys that each event of `source` maps to.
    * @returns a function that unsubscribes
    */
-  watch<T>(source: EventSource<T>, keysOf: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
+  watch<T>(source: EventSource<T>, listKeys: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
     return keyEvents(
       source,
-      keysOf,
+      listKeys,
       (key) => this.queue.addAfter(key, options.debounceMs ?? 0),
       options,
     );

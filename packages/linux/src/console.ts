@@ -26,7 +26,7 @@ const libc = {
   accept4: declare("int", "accept4", ["int", "void *", "void *", "int"]),
   recvmsg: declare("long", "recvmsg", ["int", "void *", "int"]),
   // memmove(3) returns its first argument, which is how the address of a buffer becomes known.
-  addressOf: declare("intptr_t", "memmove", ["void *", "const void *", "size_t"]),
+  getAddress: declare("intptr_t", "memmove", ["void *", "const void *", "size_t"]),
 };
 
 /**
@@ -106,7 +106,7 @@ const AT = { vector: 64, control: 128, data: 256 };
 function newMessage(): Buffer {
   // V8 may move small buffers, but not this kind.
   const memory = Buffer.allocUnsafeSlow(4096).fill(0);
-  const base = BigInt(libc.addressOf(memory, memory, 0));
+  const base = BigInt(libc.getAddress(memory, memory, 0));
   const write = (offset: number, ...fields: bigint[]) =>
     memory.set(new Uint8Array(BigUint64Array.from(fields).buffer), offset);
   write(

@@ -167,10 +167,10 @@ export function syscall(
   name: keyof typeof NUMBERS,
   ...args: (number | string | NodeJS.TypedArray)[]
 ): number {
-  const typeOf = (arg: (typeof args)[number]) =>
+  const getType = (arg: (typeof args)[number]) =>
     typeof arg === "number" ? "long" : typeof arg === "string" ? "const char *" : "void *";
   try {
-    return libc.syscall(NUMBERS[name], ...args.flatMap((arg) => [typeOf(arg), arg]));
+    return libc.syscall(NUMBERS[name], ...args.flatMap((arg) => [getType(arg), arg]));
   } catch (error) {
     const { errno } = error as NodeJS.ErrnoException;
     throw errno === undefined ? error : errnoException(name, errno);

@@ -56,7 +56,7 @@ test("archives of docker save (with files or links) and OCI layouts become image
   const [laidOut] = await load(["index.json", index], manifest, ...blobs);
   assert.deepEqual([laidOut!.name, laidOut!.config.cmd], ["layout:2", ["/app"]]);
   assert.equal(
-    readFileSync(locate(store.layersOf(store.find("layout:2")!), "/app")!, "utf8"),
+    readFileSync(locate(store.listLayerDirs(store.find("layout:2")!), "/app")!, "utf8"),
     "text",
   );
 });
@@ -77,7 +77,7 @@ test("a directory is packed into an image archive", { skip }, async () => {
     [image!.name, image!.config.cmd, image!.config.env],
     ["packed:3", ["/bin/app"], ["A=b"]],
   );
-  assert.equal(readFileSync(locate(store.layersOf(image!), "/bin/app")!, "utf8"), "text");
+  assert.equal(readFileSync(locate(store.listLayerDirs(image!), "/bin/app")!, "utf8"), "text");
 });
 
 test("a file that isn't an image archive is rejected, and its symlinks can't read other files", {

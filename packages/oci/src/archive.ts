@@ -93,7 +93,7 @@ async function add(
       id,
       repoDigest: "",
       config: settings,
-      ...store.stackOf(settings.diffIds),
+      ...store.buildStack(settings.diffIds),
     };
     store.save(image);
     return image;

@@ -129,7 +129,7 @@ test("stacked layers show replaced files, and hide deleted files and the content
       unpackLayer(Readable.from([layer]), dir),
     );
   }
-  const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(computeDigest));
+  const { stack } = store.buildStack([...layers, layers[0]!].slice(0, 3).map(computeDigest));
   const tree = stack.map((name) => join(store.dir, "layers", name));
 
   assert.deepEqual([namesIn(tree, "/").sort(), namesIn(tree, "/a"), namesIn(tree, "/etc/x"), namesIn(tree, "/d")], [

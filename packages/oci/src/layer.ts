@@ -84,7 +84,7 @@ export async function unpackLayer(
 class Unpacker {
   private readonly root: string;
   private readonly limits: UnpackLimits;
-  private readonly linkOf: (path: string) => string | undefined;
+  private readonly readLink: (path: string) => string | undefined;
   private readonly dirs = new Map<string, Header>();
   private readonly opaque = new Set<string>();
   /** File capabilities to set. Each entry is the text for setcap(8) and the path. */
@@ -102,7 +102,7 @@ class Unpacker {
   constructor(root: string, limits: UnpackLimits) {
     this.root = root;
     this.limits = limits;
-    this.linkOf = createLinkReader(root);
+    this.readLink = createLinkReader(root);
     this.whiteout = `${root}.whiteout`;
   }
 
@@ -147,7 +147,7 @@ class Unpacker {
 
   private resolve(path: string): string {
     try {
-      return resolveInside(path, this.linkOf);
+      return resolveInside(path, this.readLink);
     } catch (error) {
       throw new ImageError("invalid", (error as Error).message, { cause: error });
     }

@@ -106,7 +106,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
     [image.config.entrypoint, image.config.user, image.config.stopSignal, image.sizeBytes],
     [["/app"], "7", "SIGQUIT", 8],
   );
-  assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
+  assert.equal(readFileSync(locate(store.listLayerDirs(image), "/bin/sh")!, "utf8"), "shell");
 
   const seen = count(/blobs/);
   await pull("web:1");
@@ -188,7 +188,7 @@ test("an interrupted download is resumed", { skip }, async () => {
     return true;
   };
   const pulled = await pull("big:1");
-  assert.deepEqual(readFileSync(locate(store.layersOf(pulled), "/noise")!), noise);
+  assert.deepEqual(readFileSync(locate(store.listLayerDirs(pulled), "/noise")!), noise);
   assert.equal(ranges.length, 2);
   assert.match(ranges[1]!, /^bytes=[1-9]\d*-$/);
 });

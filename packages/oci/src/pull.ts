@@ -213,7 +213,7 @@ async function fetchImage(
     id: manifest.config.digest,
     repoDigest,
     config: settings,
-    ...store.stackOf(diffIds),
+    ...store.buildStack(diffIds),
   };
   store.save(stored);
   return stored;

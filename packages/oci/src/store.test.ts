@@ -45,7 +45,7 @@ async function add(store: ImageStore): Promise<void> {
       id: digest("3"),
       repoDigest: "",
       config,
-      ...store.stackOf(config.diffIds),
+      ...store.buildStack(config.diffIds),
     });
   } finally {
     await release?.();
@@ -56,7 +56,7 @@ async function add(store: ImageStore): Promise<void> {
 function check(store: ImageStore, when: string): void {
   const found = store.find("app:1");
   if (!found || !store.isComplete(found)) return;
-  const layers = store.layersOf(found);
+  const layers = store.listLayerDirs(found);
   assert.deepEqual(
     [layers.length, namesIn(layers, "/a"), namesIn(layers.slice(-1), "/a")],
     [3, ["new"], ["one", "two"]],
@@ -106,7 +106,7 @@ test("layers aren't collected because of an I/O error", async () => {
     id: digest("3"),
     repoDigest: "",
     config,
-    ...store.stackOf(config.diffIds),
+    ...store.buildStack(config.diffIds),
   });
   // A symlink to itself fails with ELOOP, even for root.
   const container = join(dir, "container");

@@ -92,7 +92,7 @@ export class ImageStore {
   }
 
   /** Returns the absolute paths of an image's layers, the topmost first. */
-  layersOf(image: StoredImage): string[] {
+  listLayerDirs(image: StoredImage): string[] {
     return image.stack.map((name) => join(this.dir, "layers", name));
   }
 
@@ -105,7 +105,7 @@ export class ImageStore {
   /** Finds an image by any spelling of its name, by its digest, or by its id. */
   find(reference: string): StoredImage | undefined {
     const name = canonicalName(reference);
-    const named = readJson<StoredImage>(this.fileOf(name));
+    const named = readJson<StoredImage>(this.getFile(name));
     if (named) return named;
     if (!/^(sha256:)?[0-9a-f]{12,64}$/.test(reference) && !name.includes("@")) return undefined;
     return this.list().find(
@@ -117,7 +117,7 @@ export class ImageStore {
 
   /** Adds an image to the list. Its layers have to exist already. */
   save(image: StoredImage): void {
-    this.write(this.fileOf(image.name), image);
+    this.write(this.getFile(image.name), image);
   }
 
   /**
@@ -146,7 +146,7 @@ export class ImageStore {
    * Removes a name of an image. The next `collect` removes the layers that aren't needed any more.
    */
   remove(name: string): void {
-    rmSync(this.fileOf(name), { force: true });
+    rmSync(this.getFile(name), { force: true });
   }
 
   /**
@@ -166,7 +166,7 @@ export class ImageStore {
   }
 
   isComplete(image: StoredImage): boolean {
-    return this.layersOf(image).every((dir) => existsSync(`${dir}.json`));
+    return this.listLayerDirs(image).every((dir) => existsSync(`${dir}.json`));
   }
 
   hasLayer(diffId: string): boolean {
@@ -206,7 +206,7 @@ export class ImageStore {
    * Returns the layers of an image, topmost first. A layer with opaque directories has an extra
    * layer below it that hides their old contents.
    */
-  stackOf(diffIds: readonly string[]): { stack: string[]; sizeBytes: number } {
+  buildStack(diffIds: readonly string[]): { stack: string[]; sizeBytes: number } {
     // Of duplicate layers only the upper one is kept. It has all the files, and overlayfs rejects
     // duplicates.
     const lowestFirst = diffIds.filter((id, at) => diffIds.lastIndexOf(id) === at);
@@ -238,7 +238,7 @@ export class ImageStore {
       stack: image.stack,
       stateDir,
     } satisfies Use);
-    const file = this.fileOf(image.name);
+    const file = this.getFile(image.name);
     if (!existsSync(file) || !this.isComplete(image)) {
       this.release(containerId);
       return false;
@@ -263,7 +263,7 @@ export class ImageStore {
   /** Notes which images are in use now, because readers can't. */
   markUsedImages(): void {
     const used = new Set(this.uses().map(({ id }) => id));
-    for (const { id, name } of this.list()) if (used.has(id)) this.markUsed(this.fileOf(name));
+    for (const { id, name } of this.list()) if (used.has(id)) this.markUsed(this.getFile(name));
   }
 
   /** Lists the images that no container uses, least recently used first. */
@@ -365,7 +365,7 @@ export class ImageStore {
     return join(this.usesDir ?? join(this.dir, "uses"), `${containerId}.json`);
   }
 
-  private fileOf(name: string): string {
+  private getFile(name: string): string {
     return join(this.dir, "images", `${hashText(canonicalName(name))}.json`);
   }
 

@@ -7,9 +7,12 @@ const MAX_LINKS = 40; // the same limit as the kernel's MAXSYMLINKS
  * Resolves the symlinks in a path as if chrooted into the image: a link to /run leads to the
  * image's /run, not the node's.
  * @throws Error if there are too many links
- * @param linkOf returns the target of a symlink, or undefined if the path isn't one
+ * @param readLink returns the target of a symlink, or undefined if the path isn't one
  */
-export function resolveInside(path: string, linkOf: (path: string) => string | undefined): string {
+export function resolveInside(
+  path: string,
+  readLink: (path: string) => string | undefined,
+): string {
   let pending = path.split("/").filter((segment) => segment !== "");
   const done: string[] = [];
   let links = 0;
@@ -19,7 +22,7 @@ export function resolveInside(path: string, linkOf: (path: string) => string | u
       done.pop();
       continue;
     }
-    const target = linkOf(`/${[...done, segment].join("/")}`);
+    const target = readLink(`/${[...done, segment].join("/")}`);
     if (target === undefined) {
       done.push(segment);
       continue;
@@ -42,7 +45,7 @@ export function lstatIfExists(path: string | Buffer): Stats | undefined {
   }
 }
 
-/** Returns a `linkOf` for `resolveInside` that reads the symlinks under `root`. */
+/** Returns a `readLink` for `resolveInside` that reads the symlinks under `root`. */
 export function createLinkReader(root: string): (path: string) => string | undefined {
   return (path) => {
     const full = join(root, path);

@@ -22,7 +22,7 @@ export class ForwardedProposals {
 
   /** Returns true for a new batch, and false for a duplicate. */
   take(from: NodeId, id: number): boolean {
-    const window = this.windowOf(`${from} ${Math.floor(id / SERIES_SIZE)}`);
+    const window = this.getWindow(`${from} ${Math.floor(id / SERIES_SIZE)}`);
     if (id <= window.highest - WINDOW || window.seen.has(id)) return false;
     window.seen.add(id);
     window.highest = Math.max(window.highest, id);
@@ -32,7 +32,7 @@ export class ForwardedProposals {
     return true;
   }
 
-  private windowOf(name: string): { highest: number; seen: Set<number> } {
+  private getWindow(name: string): { highest: number; seen: Set<number> } {
     const known = this.series.get(name);
     if (known) return known;
     if (this.series.size >= MAX_SERIES) deleteOldest(this.series);

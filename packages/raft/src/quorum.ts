@@ -8,18 +8,18 @@ import type { Conf, NodeId } from "./message.ts";
 export type Tally = "won" | "lost" | "pending";
 
 /** Returns the highest index that a quorum of the voters has reached. */
-export function committedIndex(conf: Conf, matchOf: (id: NodeId) => number): number {
-  const incoming = majorityIndex(conf.voters, matchOf);
+export function committedIndex(conf: Conf, getMatchIndex: (id: NodeId) => number): number {
+  const incoming = majorityIndex(conf.voters, getMatchIndex);
   return conf.outgoing.length === 0
     ? incoming
-    : Math.min(incoming, majorityIndex(conf.outgoing, matchOf));
+    : Math.min(incoming, majorityIndex(conf.outgoing, getMatchIndex));
 }
 
-/** Counts the votes. `voteOf` returns undefined for a member that has not responded. */
-export function tally(conf: Conf, voteOf: (id: NodeId) => boolean | undefined): Tally {
-  const incoming = tallyOne(conf.voters, voteOf);
+/** Counts the votes. `findVote` returns undefined for a member that has not responded. */
+export function tally(conf: Conf, findVote: (id: NodeId) => boolean | undefined): Tally {
+  const incoming = tallyOne(conf.voters, findVote);
   if (conf.outgoing.length === 0) return incoming;
-  const outgoing = tallyOne(conf.outgoing, voteOf);
+  const outgoing = tallyOne(conf.outgoing, findVote);
   if (incoming === "lost" || outgoing === "lost") return "lost";
   return incoming === "won" && outgoing === "won" ? "won" : "pending";
 }
@@ -35,20 +35,20 @@ export function allMembers(conf: Conf): NodeId[] {
   ].sort((a, b) => a - b);
 }
 
-function majorityIndex(voters: readonly NodeId[], matchOf: (id: NodeId) => number): number {
+function majorityIndex(voters: readonly NodeId[], getMatchIndex: (id: NodeId) => number): number {
   // An empty configuration imposes no constraint.
   if (voters.length === 0) return Number.MAX_SAFE_INTEGER;
-  const matches = voters.map(matchOf).sort((a, b) => b - a);
+  const matches = voters.map(getMatchIndex).sort((a, b) => b - a);
   return matches[voters.length >> 1]!;
 }
 
-function tallyOne(voters: readonly NodeId[], voteOf: (id: NodeId) => boolean | undefined): Tally {
+function tallyOne(voters: readonly NodeId[], findVote: (id: NodeId) => boolean | undefined): Tally {
   if (voters.length === 0) return "won";
   const needed = (voters.length >> 1) + 1;
   let yes = 0;
   let missing = 0;
   for (const id of voters) {
-    const vote = voteOf(id);
+    const vote = findVote(id);
     if (vote === undefined) {
       missing++;
     } else if (vote) {

@@ -332,7 +332,7 @@ export class RawNode {
 
   /** Reports that a member is unreachable. The leader stops pipelining to it and probes. */
   reportUnreachable(id: NodeId): void {
-    const progress = this.progressOf(id);
+    const progress = this.findProgress(id);
     if (progress?.sending.kind === "replicate") progress.probe();
   }
 
@@ -341,7 +341,7 @@ export class RawNode {
    * it failed.
    */
   reportSnapshot(id: NodeId, index: number | undefined): void {
-    const progress = this.progressOf(id);
+    const progress = this.findProgress(id);
     if (progress?.sending.kind !== "snapshot") return;
     if (index === undefined) {
       progress.snapshotFailed();
@@ -416,7 +416,7 @@ export class RawNode {
     };
   }
 
-  private progressOf(id: NodeId): Progress | undefined {
+  private findProgress(id: NodeId): Progress | undefined {
     return this.core.role.kind === "leader" ? this.core.role.progress.get(id) : undefined;
   }
 

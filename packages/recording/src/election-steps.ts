@@ -217,7 +217,7 @@ class Replay {
     const beginsRound = isCampaign(record) || (role === "candidate" && before?.role !== role);
     this.apply(record, beginsRound ? [member] : role.endsWith("candidate") ? votes : []);
 
-    const change = this.changeOf(record, before);
+    const change = this.describeChange(record, before);
     // A reply was drawn when it was sent. Other messages that change something are drawn when they
     // arrive.
     const arrived =
@@ -247,7 +247,7 @@ class Replay {
   }
 
   /** Returns what a record changed, if that is worth a step. */
-  private changeOf(
+  private describeChange(
     record: MemberRecord,
     before: ReplayedMember | undefined,
   ): RecordStepKind | undefined {

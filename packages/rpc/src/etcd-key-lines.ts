@@ -15,13 +15,13 @@ const NEWLINE = 0x0a;
 
 /** Formats each key as one line of JSON. Keys and values are written in base64. */
 export function formatKeyLines(keys: readonly KeyLine[]): Buffer {
-  const lineOf = (each: KeyLine) =>
+  const formatLine = (each: KeyLine) =>
     JSON.stringify({
       ...each,
       key: each.key.toString("base64"),
       value: each.value.toString("base64"),
     });
-  return Buffer.concat(keys.map((each) => Buffer.from(`${lineOf(each)}\n`)));
+  return Buffer.concat(keys.map((each) => Buffer.from(`${formatLine(each)}\n`)));
 }
 
 /** @throws Error that names the first invalid line */

@@ -101,9 +101,9 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     return result.value;
   };
 
-  const tabOf = (context: string): FirefoxTab => ({
+  const createTab = (context: string): FirefoxTab => ({
     open: (url) => call("browsingContext.navigate", { context, url, wait: "complete" }),
-    another: async () => tabOf((await call("browsingContext.create", { type: "tab" })).context),
+    another: async () => createTab((await call("browsingContext.create", { type: "tab" })).context),
     prepare: (script) =>
       call("script.addPreloadScript", { functionDeclaration: `() => { ${script} }` }),
     evaluate: (expression) => evaluateIn(context, expression),
@@ -119,5 +119,5 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     },
   });
 
-  return tabOf((await call("browsingContext.getTree", {})).contexts[0].context);
+  return createTab((await call("browsingContext.getTree", {})).contexts[0].context);
 }

@@ -30,7 +30,7 @@ export function checkedDefinitions(
 ): Definitions {
   const withFamilies = withIpFamilies(getFamilies(serviceCidrs));
   const devices = {
-    namespaceOf: (name: string) => cachedNamespace(store, name),
+    findNamespace: (name: string) => cachedNamespace(store, name),
     authorize: (attributes: Attributes) => authorizer.authorize(attributes),
   };
   return builtinDefinitions((definition) => {

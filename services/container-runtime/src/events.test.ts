@@ -80,10 +80,10 @@ test("exits of processes started by a previous runtime instance are reported too
 }, async () => {
   const pod = await runPod(runtime, podConfig(runtime));
   const id = await pod.run({ ...image, command });
-  const pidOf = async (method: string, request: object) =>
+  const getPid = async (method: string, request: object) =>
     JSON.parse((await runtime.call(method, { ...request, verbose: true })).info.info).pid;
-  const pause = await pidOf("podSandboxStatus", { podSandboxId: pod.id });
-  const main = await pidOf("containerStatus", { containerId: id });
+  const pause = await getPid("podSandboxStatus", { podSandboxId: pod.id });
+  const main = await getPid("containerStatus", { containerId: id });
   await runtime.restart();
   const events = runtime.events();
   assert.equal((await getContainerStatus(runtime, id)).state, ContainerState.CONTAINER_RUNNING);

@@ -16,7 +16,7 @@ export interface ControllerManagerDeps extends ApiAccess {
    * controller uses its own account. The shared informers and the leader election always use the
    * manager's credentials.
    */
-  accessOf?: ((account: string) => ApiAccess) | undefined;
+  getAccess?: ((account: string) => ApiAccess) | undefined;
 }
 
 export interface ControllerManager {
@@ -41,7 +41,7 @@ export function createControllerManager(
   const shared = { ...deps, informers: manager.informers, config, metrics: metrics.reconcilers };
   for (const { name, account, rateFactors, start } of selectControllers(config.controllers)) {
     manager.add(name, (signal) => {
-      const access = account === undefined ? undefined : deps.accessOf?.(account);
+      const access = account === undefined ? undefined : deps.getAccess?.(account);
       const recorder = (component: string) => manager.eventRecorder({ component }, access?.client);
       const client = access?.client ?? deps.client;
       const limit = config.rateLimit && {

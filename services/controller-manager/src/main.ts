@@ -58,9 +58,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     ? createAccountClients(clientDeps, access, "kube-system", client)
     : undefined;
 
-  const accessOf = accounts && exitIfForbidden(accounts, client);
+  const getAccess = accounts && exitIfForbidden(accounts, client);
   const { manager, registry } = createControllerManager(
-    { ...deps, client, readPath: reader.read, accessOf },
+    { ...deps, client, readPath: reader.read, getAccess },
     buildManagerConfig(flags, readFile),
   );
   clientMetrics.register(registry);

@@ -124,7 +124,7 @@ export function createMetrics(): DnsMetrics {
     ["proxy_name", "to", "rcode"],
   );
 
-  const seriesOf = ({ transport: proto, family, zone, plugin, rcode }: Handled, type: string) => {
+  const getSeries = ({ transport: proto, family, zone, plugin, rcode }: Handled, type: string) => {
     const labels = { ...SERVER, zone };
     return {
       request: requests.labels({ ...labels, proto, family, type }),
@@ -135,7 +135,7 @@ export function createMetrics(): DnsMetrics {
     };
   };
   // Looking up a series by its labels costs more than answering a query, so the series are cached.
-  const series = new Map<string, ReturnType<typeof seriesOf>>();
+  const series = new Map<string, ReturnType<typeof getSeries>>();
 
   return {
     registry,
@@ -144,7 +144,7 @@ export function createMetrics(): DnsMetrics {
       const key = `${query.transport} ${query.family} ${type} ${query.zone} ${query.plugin} ${query.rcode}`;
       let one = series.get(key);
       if (!one) {
-        one = seriesOf(query, type);
+        one = getSeries(query, type);
         series.set(key, one);
       }
 

@@ -58,7 +58,7 @@ export async function createEtcd(
     const from = clock.monotonic();
     return () => metrics.sync.observe((clock.monotonic() - from) / 1000);
   };
-  const nameOf = (id: number) => stateMachine.members.get(id)?.name;
+  const findName = (id: number) => stateMachine.members.get(id)?.name;
   const links = new Peers({
     self,
     urls: config.advertisePeerUrls,
@@ -69,7 +69,7 @@ export async function createEtcd(
     log,
     tls: peerTls,
   });
-  const peers = injection.transport(links, nameOf);
+  const peers = injection.transport(links, findName);
   const leaderChanged = (leader: number) => {
     if (leader !== 0) metrics.leaderChanges++;
   };

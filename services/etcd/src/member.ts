@@ -301,7 +301,7 @@ function servePeerApi(
   const logged = publishedDataIds(entries);
   const service = servePeers(router, {
     replica,
-    dataIdOf: (member) => replica.stateMachine.members.get(member)?.dataId ?? logged.get(member),
+    findDataId: (member) => replica.stateMachine.members.get(member)?.dataId ?? logged.get(member),
     clusterId,
     markActive: (member, urls) => peers.markActive(member, urls),
     receive: (from, messages) => deps.receive(from, messages, step),

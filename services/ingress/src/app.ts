@@ -53,7 +53,7 @@ export interface IngressController {
   /** Whether the routes of all Ingresses have been loaded. */
   ready(): boolean;
   /** Returns the actual listening port for a configured port, which may be 0. */
-  portOf(port: number): number;
+  getPort(port: number): number;
   stop(): Promise<void>;
 }
 
@@ -196,7 +196,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
       running = manager.start();
     },
     ready: () => ready,
-    portOf: (port) => servers.boundPort(port),
+    getPort: (port) => servers.boundPort(port),
     async stop() {
       await Promise.all([running?.stop(), servers.close()]);
       http1.close();

@@ -133,18 +133,18 @@ test("with externalTrafficPolicy Local, pods and the node itself get the endpoin
     ports: [{ port: 80, nodePort: 30001 }],
     externalTrafficPolicy: "Local",
   };
-  const insideOf = (...endpoints: string[]) =>
+  const planInside = (...endpoints: string[]) =>
     planRules([service("a", spec)], [slice("a", { port: 1 }, ...endpoints)], nodeInfo).get(
       "TCP 172.30.0.21:30001",
     )!.internal;
   const clients = ["10.244.0.0/16", "127.0.0.1/32", "172.30.0.21/32", "fd00::21/128"];
-  assert.deepEqual(insideOf("10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.2:1"] });
-  assert.deepEqual(insideOf("10.1.0.1@w1 ready", "10.1.0.2@w2 ready"), {
+  assert.deepEqual(planInside("10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.2:1"] });
+  assert.deepEqual(planInside("10.1.0.1@w1 ready", "10.1.0.2@w2 ready"), {
     clients,
     backends: ["10.1.0.1:1", "10.1.0.2:1"],
   });
   assert.equal(
-    insideOf("10.1.0.1@w1 ready"),
+    planInside("10.1.0.1@w1 ready"),
     undefined,
     "all endpoints are here, so all clients get the same",
   );

@@ -86,7 +86,7 @@ export class Cache {
   }
 
   /** Returns the resource requests that are accounted for the pod on its node. */
-  requestsOf(pod: Pod): Amounts | undefined {
+  findRequests(pod: Pod): Amounts | undefined {
     return this.byName.get(pod.spec.nodeName ?? "")?.pods.get(podKey(pod))?.amounts.requested;
   }
 

@@ -131,14 +131,14 @@ function storeBound(
   old: Pod | undefined,
 ): ClusterEvent | undefined {
   const assumed = cache.isAssumed(pod);
-  const before = cache.requestsOf(pod) ?? [];
+  const before = cache.findRequests(pod) ?? [];
   cache.setPod(pod);
   queue.remove(pod);
   nominations.remove(pod);
   if (!old?.spec?.nodeName) return "pod-added";
   // A resize frees capacity only when the kubelet has actuated it, and then only the status
   // changes.
-  const after = cache.requestsOf(pod);
+  const after = cache.findRequests(pod);
   const shrunk = [...before].some(([name, amount]) => (after?.get(name) ?? 0) < amount);
   return shrunk || (podChanged(pod, old) && !assumed) ? "pod-changed" : undefined;
 }

@@ -152,7 +152,7 @@ export class Scheduler {
 
   private skip(pod: Pod): void {
     this.components.queue.remove(pod);
-    reportSkipped(this.profileOf(pod).deps, pod);
+    reportSkipped(this.getProfile(pod).deps, pod);
   }
 
   /**
@@ -162,7 +162,7 @@ export class Scheduler {
    */
   private scheduleOne(pod: Pod, startedMs: number, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
-    const profile = this.profileOf(pod);
+    const profile = this.getProfile(pod);
 
     const decidingMs = this.deps.clock.monotonic();
     const snapshot = this.components.nominations.apply(cache.snapshot(), pod);
@@ -216,7 +216,7 @@ export class Scheduler {
     return (this.deps.clock.monotonic() - startMs) / 1000;
   }
 
-  private profileOf(pod: Pod): RunningProfile {
+  private getProfile(pod: Pod): RunningProfile {
     const profile = this.components.profiles.get(getSchedulerName(pod));
     assert(profile, "only pods with a profile are queued");
     return profile;
@@ -315,7 +315,7 @@ export class Scheduler {
   private async clearNomination(pod: Pod): Promise<void> {
     if (!pod.status?.nominatedNodeName) return;
     this.components.nominations.remove(pod);
-    await nominate(this.profileOf(pod).deps, pod, null);
+    await nominate(this.getProfile(pod).deps, pod, null);
   }
 
   private startPreemption(
@@ -387,7 +387,7 @@ export class Scheduler {
     const nominationWrite =
       decided.status?.nominatedNodeName === nodeName
         ? undefined
-        : nominate(this.profileOf(pod).deps, pod, nodeName);
+        : nominate(this.getProfile(pod).deps, pod, nodeName);
     try {
       await this.preBinds.run(pod, reservations, nominationWrite);
     } catch (error) {
@@ -409,7 +409,7 @@ export class Scheduler {
       const binders = this.components.extenders.filter(
         (extender) => extender.bind && extender.concerns(podAmounts(pod).requested),
       );
-      await bind(this.profileOf(pod).deps, pod, nodeName, binders);
+      await bind(this.getProfile(pod).deps, pod, nodeName, binders);
       metrics.attempted(getSchedulerName(pod), "scheduled", this.secondsSince(startedMs));
       if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queuedMs));
       queue.remove(pod);
@@ -441,6 +441,6 @@ export class Scheduler {
     this.deps.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.components.queue.retry(pod);
     void this.clearNomination(pod);
-    await reportUnscheduled(this.profileOf(pod).deps, pod, "SchedulerError", why);
+    await reportUnscheduled(this.getProfile(pod).deps, pod, "SchedulerError", why);
   }
 }

@@ -70,7 +70,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
     );
     return (stdout + stderr).trim();
   }
-  const restartsOf = async (name: string): Promise<number> =>
+  const countRestarts = async (name: string): Promise<number> =>
     (await cluster.json("get", "pod", name)).status.containerStatuses[0].restartCount;
 
   /** Resolves to a function that heals the fault. */
@@ -207,7 +207,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
 
     await Promise.all(heals.map((heal) => heal()));
     assert.match(await sh("annotated", observe), /^x\s+78\s+644$/);
-    assert.equal(await restartsOf("annotated"), 0);
+    assert.equal(await countRestarts("annotated"), 0);
   });
 
   test("a full disk has no room until it is healed", async () => {
@@ -241,7 +241,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
       );
     }
     assert.equal(readFileSync(outside, "utf8"), "intact");
-    assert.equal(await restartsOf("plain"), 0);
+    assert.equal(await countRestarts("plain"), 0);
   });
 
   test("an experiment prepares its targets, and its fault is healed when it is killed", async (t) => {

@@ -58,7 +58,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
   };
   const responds = (url: string, text: string) =>
     eventually(`${url} responds with ${text}`, async () => (await get(url)) === text);
-  const addressOf = async (name: string) =>
+  const getAddress = async (name: string) =>
     `${(await cluster.json("get", "pod", name)).status.podIP}:8080`;
 
   before(async () => {
@@ -285,7 +285,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
   });
 
   test("pod-failure keeps containers stopped until the last such fault ends", async () => {
-    const address = await addressOf("far");
+    const address = await getAddress("far");
     await inject("PodChaos", "first", { action: "pod-failure", ...pods("far") });
     await inject("PodChaos", "second", { action: "pod-failure", ...pods("far") });
     await cluster.fastKubectl("delete", "podchaos", "first");
@@ -331,7 +331,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
   test("a second pod-pause of a pod is not injected until the first one ends", async () => {
     const spec = { action: "pod-pause", ...pods("near") };
     await inject("PodChaos", "first", spec);
-    assert.equal(await get(`${await addressOf("near")}/name`), "no response");
+    assert.equal(await get(`${await getAddress("near")}/name`), "no response");
 
     await cluster.apply(
       JSON.stringify({
@@ -357,7 +357,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
       "--timeout=5m",
     );
     await cluster.fastKubectl("delete", "podchaos", "second");
-    await responds(`${await addressOf("near")}/name`, "near");
+    await responds(`${await getAddress("near")}/name`, "near");
   });
 
   test("a partition also holds through a Service that has other endpoints", async () => {
@@ -392,7 +392,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
   });
 
   test("several HTTPChaos work on one port, and end one by one", async () => {
-    const address = await addressOf("near");
+    const address = await getAddress("near");
     const patch = { body: { type: "JSON", value: '{"b":2}' } };
     await inject("HTTPChaos", "patch", {
       ...pods("near"),

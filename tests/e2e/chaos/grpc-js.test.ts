@@ -76,11 +76,11 @@ describe("a cluster on grpc-js", () => {
 
   test("after the etcd leader is killed, data survives, writes succeed and controllers keep working", async () => {
     await cluster.kubectl("create", "configmap", "before", "--from-literal=a=1");
-    const leader = await cluster.leaderOf("etcd");
+    const leader = await cluster.waitForLeader("etcd");
     await cluster.flotilla(["kill", "etcd-leader"]);
     await eventually(
       "another process is the leader",
-      async () => (await cluster.leaderOf("etcd")).pid !== leader.pid,
+      async () => (await cluster.waitForLeader("etcd")).pid !== leader.pid,
     );
 
     const manifest = JSON.stringify({

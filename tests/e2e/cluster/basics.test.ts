@@ -61,9 +61,9 @@ test("an experiment kills a pod in nftables mode, and passes once it is replaced
 });
 
 test("after etcd's leader is killed, the Deployment still exists and can be scaled", async () => {
-  const { name, pid } = await cluster.leaderOf("etcd");
+  const { name, pid } = await cluster.waitForLeader("etcd");
   await cluster.flotilla(["kill", name]);
-  await eventually("a new leader", async () => (await cluster.leaderOf("etcd")).pid !== pid);
+  await eventually("a new leader", async () => (await cluster.waitForLeader("etcd")).pid !== pid);
 
   await until(() => cluster.kubectl("scale", "deploy/web", "--replicas=2"));
   await until(async () => (await cluster.json("get", "deploy/web")).status.readyReplicas === 2);

@@ -35,7 +35,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
 
   after(() => cluster.destroy());
 
-  async function addImagesOf(file: string): Promise<void> {
+  async function addManifestImages(file: string): Promise<void> {
     for (const [, image = ""] of readFileSync(file, "utf8").matchAll(/^ +image: (\S+)$/gm)) {
       if (!images.has(image)) {
         await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
@@ -52,7 +52,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
     describe(system, () => {
       before(async () => {
         const manifest = join(EXAMPLES, system, `${system}.yaml`);
-        await addImagesOf(manifest);
+        await addManifestImages(manifest);
         await cluster.kubectl("apply", "-f", manifest);
         await rolledOut(system);
       });
@@ -64,7 +64,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
   /** Resolves to what the experiment has printed. */
   async function run(example: string, exitCode: number): Promise<string> {
     const file = join(EXAMPLES, example);
-    await addImagesOf(file);
+    await addManifestImages(file);
     const env = { PATH: `${join(kubectl(), "..")}:${process.env["PATH"]}` };
     const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file], {
       env,

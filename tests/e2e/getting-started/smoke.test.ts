@@ -26,7 +26,7 @@ before(async () => {
 
   /** Acts for the user while a command runs. */
   let react = () => {};
-  bugs = () => simulator.linesOf(BUG_LOG);
+  bugs = () => simulator.listLines(BUG_LOG);
 
   user = {
     start({ type, mode, input = [], edit }) {

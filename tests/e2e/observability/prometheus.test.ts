@@ -162,10 +162,10 @@ describe("a cluster that Prometheus monitors", {
   test("every target is up", async () => {
     const pods = await cluster.json("get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns");
     const perNode = ["cadvisor", "kube-proxy", "kubelet", "probes"];
-    const countOf = (job: string) =>
+    const countTargets = (job: string) =>
       job === "kube-dns" ? pods.items.length : perNode.includes(job) ? 2 : 1;
     const expected = Object.keys(METRICS).flatMap((job) =>
-      Array.from({ length: countOf(job) }, () => `${job} up`),
+      Array.from({ length: countTargets(job) }, () => `${job} up`),
     );
 
     await eventually(

@@ -37,7 +37,7 @@ describe("nodes with their own resources", {
 }, () => {
   const cluster = new TestCluster("power");
   const state = join(cluster.stateDir, cluster.name);
-  const diskOf = (node: string) =>
+  const getDisk = (node: string) =>
     new NodeDisk(join(state, "disks", `${node}.img`), join(state, "nodes", node), silentLogger);
   const run = (name: string, node: string, script: string, claim?: string) =>
     pinnedPod(cluster, { name, node, image: IMAGE, script, claim });
@@ -45,7 +45,7 @@ describe("nodes with their own resources", {
     (await cluster.json("get", "node", node)).status.conditions.find(
       (each: { type: string }) => each.type === type,
     ).status;
-  const statsOf = async (node: string) =>
+  const readStats = async (node: string) =>
     JSON.parse(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`))
       .node;
 
@@ -173,9 +173,9 @@ describe("nodes with their own resources", {
     await run("hog", "worker2", "dd if=/dev/zero bs=600M count=1 | sleep 9999");
     await eventually(
       "worker2 uses it",
-      async () => (await statsOf("worker2")).memory.workingSetBytes > 600 * MIB,
+      async () => (await readStats("worker2")).memory.workingSetBytes > 600 * MIB,
     );
-    const { memory } = await statsOf("worker1");
+    const { memory } = await readStats("worker1");
     assert.equal(memory.availableBytes + memory.workingSetBytes, 512 * MIB);
     assert.equal(await condition("worker1", "MemoryPressure"), "False");
     await cluster.fastKubectl("delete", "pod", "hog");
@@ -213,9 +213,9 @@ describe("nodes with their own resources", {
       );
       await cluster.fastKubectl("delete", "pod", name);
     };
-    const spareMib = Math.floor((await statsOf("worker1")).memory.availableBytes / MIB) - 50;
+    const spareMib = Math.floor((await readStats("worker1")).memory.availableBytes / MIB) - 50;
     await evicts("memory", `dd if=/dev/zero bs=${spareMib}M count=1 | sleep 9999`, "memory");
-    const freeMib = Math.floor((await statsOf("worker1")).fs.availableBytes / MIB) - 20;
+    const freeMib = Math.floor((await readStats("worker1")).fs.availableBytes / MIB) - 20;
     await evicts("disk", `dd if=/dev/zero of=/tmp/big bs=1M count=${freeMib}`, "ephemeral-storage");
     assert.deepEqual(
       [await condition("worker2", "MemoryPressure"), await condition("worker2", "DiskPressure")],
@@ -233,7 +233,7 @@ describe("nodes with their own resources", {
     // Otherwise the space of the files that earlier tests have deleted would reach the host later,
     // and make room again.
     for (const node of ["cp1", "worker1", "worker2"]) {
-      await diskOf(node).sync();
+      await getDisk(node).sync();
       await ok("fstrim", [join(state, "nodes", node)]);
     }
 
@@ -261,7 +261,7 @@ describe("nodes with their own resources", {
         ).code,
         0,
       );
-      await eventually("worker2's disk has failed", () => diskOf("worker2").state === "failed");
+      await eventually("worker2's disk has failed", () => getDisk("worker2").state === "failed");
     } finally {
       rmSync(ballast, { force: true });
       process.kill(flotillad, "SIGCONT");
@@ -284,7 +284,7 @@ describe("nodes with their own resources", {
   test("a node has no more free space than the host, and a worker that fills it doesn't stop etcd", async () => {
     const ballast = join(cluster.stateDir, "ballast");
     const file = join(state, "nodes/worker1/big");
-    const available = async (node: string) => (await statsOf(node)).fs.availableBytes;
+    const available = async (node: string) => (await readStats(node)).fs.availableBytes;
     const { bavail, bsize } = statfsSync(cluster.stateDir);
     await ok("fallocate", ["--length", String(bavail * bsize - 400 * MIB), ballast]);
     try {
@@ -296,13 +296,15 @@ describe("nodes with their own resources", {
         ok("dd", ["if=/dev/zero", `of=${file}`, "bs=1M", "count=450"]),
         /No space left on device/,
       );
-      await diskOf("worker1").sync();
+      await getDisk("worker1").sync();
       await eventually(
         "worker2 has disk pressure",
         async () => (await condition("worker2", "DiskPressure")) === "True",
       );
       await cluster.fastKubectl("create", "configmap", "host-is-full");
-      for (const node of ["cp1", "worker1", "worker2"]) assert.equal(diskOf(node).state, "mounted");
+      for (const node of ["cp1", "worker1", "worker2"]) {
+        assert.equal(getDisk(node).state, "mounted");
+      }
     } finally {
       for (const path of [ballast, file]) rmSync(path, { force: true });
     }
@@ -334,7 +336,7 @@ describe("nodes with their own resources", {
       (await list()).filter(([, on, file]) => file?.includes(state) || disks.includes(on));
 
     assert.equal((await ours()).length, 4, "three nodes and one claim");
-    diskOf("worker2").cutPower();
+    getDisk("worker2").cutPower();
     rmSync(join(state, "disks/worker1.img"));
     await cluster.flotilla(["down"]);
     assert.deepEqual(

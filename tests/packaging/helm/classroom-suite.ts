@@ -19,7 +19,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
     kubectl(
       "get statefulset -o jsonpath='{range .items[*]}{.metadata.name}={.spec.replicas} {end}'",
     );
-  const linkOf = (student: string) =>
+  const readStudentLink = (student: string) =>
     kubectl(`get secret math-${student} -o go-template='{{.data.link | base64decode}}'`);
   const PROXY_FORWARD = "-n school service/class-flotilla 18080:80";
 
@@ -41,7 +41,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
   });
 
   test("a cluster scales up when its student opens the dashboard, which then shows the cluster", async () => {
-    const link = await linkOf("ana");
+    const link = await readStudentLink("ana");
     await whileForwarded(cluster, PROXY_FORWARD, async () => {
       assert.match(
         await cluster.sh(`${CURL} http://nobody.class.localhost:18080/`),

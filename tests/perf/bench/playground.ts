@@ -108,12 +108,12 @@ async function opened(
     await context.close();
   }
 
-  const medianOf = (metric: keyof (typeof found)[0]) =>
+  const getMedian = (metric: keyof (typeof found)[0]) =>
     Math.round(median(found.map((one) => one[metric])));
   return {
-    firstPaintMs: medianOf("firstMs"),
-    readyMs: medianOf("readyMs"),
-    cpuMs: medianOf("cpuMs"),
+    firstPaintMs: getMedian("firstMs"),
+    readyMs: getMedian("readyMs"),
+    cpuMs: getMedian("cpuMs"),
   };
 }
 

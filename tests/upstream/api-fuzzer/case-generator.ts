@@ -139,12 +139,12 @@ export class CaseGenerator {
     }
     return {
       create,
-      changes: this.changesOf(create, isGrown || create === object),
+      changes: this.generateChanges(create, isGrown || create === object),
       ...(random.next() < LIMITED_FRACTION ? { limited: true } : {}),
     };
   }
 
-  private changesOf(created: CreatedObject, isValid: boolean): Change[] {
+  private generateChanges(created: CreatedObject, isValid: boolean): Change[] {
     if (!isValid || created.kind.endsWith("Review")) return [];
     if (this.random.next() < PAGINATION_FRACTION) return paginationRequests(created, this.random);
     const changes = Array.from({ length: CHANGES_PER_OBJECT }, () =>

@@ -44,7 +44,7 @@ export class FuzzRun {
     await forAll(cases, async (tried) =>
       this.countAll(
         tried,
-        await this.comparator.tryWithRetries(tried, this.resourceOf(tried.create)),
+        await this.comparator.tryWithRetries(tried, this.getResource(tried.create)),
       ),
     );
   }
@@ -57,7 +57,7 @@ export class FuzzRun {
         tried,
         await this.comparator.try(
           tried,
-          this.resourceOf(tried.create),
+          this.getResource(tried.create),
           name,
           new RecordedResponses(answers),
         ),
@@ -84,7 +84,7 @@ export class FuzzRun {
     }
   }
 
-  private resourceOf({ apiVersion, kind }: CreatedObject): Resource {
+  private getResource({ apiVersion, kind }: CreatedObject): Resource {
     return this.resources.get(`${apiVersion}/${kind}`)!;
   }
 
@@ -118,7 +118,7 @@ export class FuzzRun {
       const first = { small: example, verdict };
       const shrunk = isLate
         ? first
-        : await shrink(this.comparator, example, this.resourceOf(example.create));
+        : await shrink(this.comparator, example, this.getResource(example.create));
       if (!shrunk) {
         console.log(`did not happen again, so it probably depends on the time: ${group}`);
       }

@@ -78,10 +78,12 @@ export class Observer {
   }
 
   private recordHashes(items: Json[]): void {
-    const revisionOf = (each: Json) =>
+    const getRevision = (each: Json) =>
       each.revision ??
       Number(each.metadata.annotations?.["deployment.kubernetes.io/revision"] ?? 0);
-    for (const { metadata, revision } of [...items].sort((a, b) => revisionOf(a) - revisionOf(b))) {
+    for (const { metadata, revision } of [...items].sort(
+      (a, b) => getRevision(a) - getRevision(b),
+    )) {
       const templateHash = metadata.labels?.["pod-template-hash"];
       const hash =
         templateHash ??

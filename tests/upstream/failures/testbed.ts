@@ -123,7 +123,7 @@ async function checkHealth(cluster: TestCluster): Promise<Component[]> {
 
 /** Resolves to true if one of these nodes leads already. */
 async function moveEtcdLeader(cluster: TestCluster, nodes: string[]): Promise<boolean> {
-  if (nodes.includes((await cluster.leaderOf("etcd")).node)) return true;
+  if (nodes.includes((await cluster.waitForLeader("etcd")).node)) return true;
 
   const { stdout } = await cluster.etcdctl(["member", "list"]);
   const id = new RegExp(`^(\\w+), started, ${nodes[0]},`, "m").exec(stdout)?.[1];

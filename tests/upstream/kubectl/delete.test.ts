@@ -67,9 +67,9 @@ test("delete --all ignores objects that others have deleted since they were list
     }),
   );
 
-  const codeOf = async (...args: string[]) =>
+  const getCode = async (...args: string[]) =>
     (await fastKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
-  assert.equal(await codeOf("--all"), 0);
-  assert.equal(await codeOf("--all", "--ignore-not-found=false"), 1);
-  assert.equal(await codeOf("web"), 1);
+  assert.equal(await getCode("--all"), 0);
+  assert.equal(await getCode("--all", "--ignore-not-found=false"), 1);
+  assert.equal(await getCode("web"), 1);
 });

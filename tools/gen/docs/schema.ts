@@ -62,7 +62,7 @@ export function schemaSections(
 ): string {
   const named = new Map<string, JsonSchema>();
 
-  const sectionsOf = (path: string, schema: JsonSchema, level: string): string[] => {
+  const buildSections = (path: string, schema: JsonSchema, level: string): string[] => {
     const nested: [string, JsonSchema][] = [];
     const rows = listProperties(schema).map(([field, property]) => {
       const fieldPath = path === kind ? prefix + field : `${path}.${field}`;
@@ -89,10 +89,10 @@ export function schemaSections(
       ];
     });
     const section = `${level} ${path}\n${table(["Field", "Type", "Description"], rows)}`;
-    return [section, ...nested.flatMap(([heading, item]) => sectionsOf(heading, item, "###"))];
+    return [section, ...nested.flatMap(([heading, item]) => buildSections(heading, item, "###"))];
   };
 
-  const sections = sectionsOf(kind, root, "##");
-  for (const [name, schema] of named) sections.push(...sectionsOf(name, schema, "##"));
+  const sections = buildSections(kind, root, "##");
+  for (const [name, schema] of named) sections.push(...buildSections(name, schema, "##"));
   return sections.join("\n\n");
 }

@@ -235,7 +235,7 @@ async function completeFault(
   actions: readonly FaultName[],
   question: string,
   prompt: Prompt,
-  durationOf = (_action: FaultName) => "10s",
+  getDuration = (_action: FaultName) => "10s",
 ) {
   const possible = Object.fromEntries(
     actions.map((name) => [name, { text: FAULTS[name].summary }]),
@@ -261,7 +261,7 @@ async function completeFault(
           "For how long?",
           FLAGS.duration,
           provided.duration,
-          durationOf(action),
+          getDuration(action),
           DURATION,
           prompt,
         )

@@ -200,21 +200,21 @@ export class WorkflowController {
     states: ReadonlyMap<string, NodeState>,
   ): Promise<void> {
     const { api, clock } = this.deps;
-    const stateOf = ({ name }: Step) => states.get(name)!;
+    const getState = ({ name }: Step) => states.get(name)!;
 
     for (const planned of plan.steps) {
       if (planned.step.end) continue;
-      const state = stateOf(planned.step);
+      const state = getState(planned.step);
       const status = nodeStatus(state, planned);
       if (!semanticEqual(status, state.node.status ?? {})) await this.writeNode(state.node, status);
     }
 
     for (const slot of plan.begin) {
-      const parent = slot.parent && stateOf(slot.parent).node;
+      const parent = slot.parent && getState(slot.parent).node;
       const owner = parent
         ? controllerRef(WorkflowNodes, parent)
         : controllerRef(Workflows, workflow);
-      const metadata = this.metadataOf(
+      const metadata = this.buildMetadata(
         workflow,
         slot.name,
         owner,
@@ -224,10 +224,10 @@ export class WorkflowController {
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
 
-    for (const step of plan.start) await this.createWork(workflow, stateOf(step).node);
+    for (const step of plan.start) await this.createWork(workflow, getState(step).node);
 
     for (const step of plan.stop) {
-      const { node, created } = stateOf(step);
+      const { node, created } = getState(step);
       if (!created) continue;
       const { kind, metadata } = created;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
@@ -250,7 +250,7 @@ export class WorkflowController {
     const { api, events } = this.deps;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
-    const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
+    const metadata = this.buildMetadata(workflow, name, controllerRef(WorkflowNodes, node), name);
 
     if (type === "Task") {
       assert(task, "a validated step of type Task has a task");
@@ -278,7 +278,7 @@ export class WorkflowController {
     });
   }
 
-  private metadataOf(
+  private buildMetadata(
     { metadata }: Stored<WorkflowObject>,
     name: string,
     owner: ReturnType<typeof controllerRef>,

@@ -83,12 +83,12 @@ export function planWorkflow({
 }: Observed): WorkflowPlan {
   const byName = new Map(steps.map((step) => [step.name, step]));
 
-  const slotOf = (template: string, parent: Step | undefined, index: number): StepSlot => {
+  const buildSlot = (template: string, parent: Step | undefined, index: number): StepSlot => {
     const name = `${template}-${shortHash(`${parent?.uid ?? uid} ${index}`)}`;
     return { name, template, parent, step: byName.get(name) };
   };
 
-  const entry = slotOf(workflow.entry, undefined, 0);
+  const entry = buildSlot(workflow.entry, undefined, 0);
   const plan: WorkflowPlan = {
     entry,
     begin: [],
@@ -104,7 +104,7 @@ export function planWorkflow({
   const visit = (step: Step, parentEndReason: EndReason | undefined) => {
     const stepWork = work.get(step.name);
     const children = (stepWork?.next ?? step.children).map((template, i) =>
-      slotOf(template, step, i),
+      buildSlot(template, step, i),
     );
     const end =
       step.end ??

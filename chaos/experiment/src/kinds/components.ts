@@ -48,10 +48,10 @@ export function podTargets(
   key: SelectorKey = ".",
 ): PodTarget[] {
   const components = new Map(context.components.map((component) => [component.name, component]));
-  const componentOf = ({ metadata }: Stored<Pod>) =>
+  const findComponent = ({ metadata }: Stored<Pod>) =>
     metadata.namespace === "kube-system" ? components.get(metadata.name) : undefined;
   const labelled = context.pods.map((pod) =>
-    componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod,
+    findComponent(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod,
   );
   const selected = context.chosen
     ? chosenPods(targets.selector, context, key)
@@ -60,7 +60,7 @@ export function podTargets(
   const usable = phase
     ? selected.filter(
         (pod) =>
-          componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp),
+          findComponent(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp),
       )
     : selected;
   const found = context.chosen ? usable : choose(usable, targets, context.random);
@@ -69,7 +69,7 @@ export function podTargets(
       `the selector matches no pod${selected.length > 0 ? " that is running" : ""}`,
     );
   }
-  return found.map((pod) => ({ pod, component: componentOf(pod) }));
+  return found.map((pod) => ({ pod, component: findComponent(pod) }));
 }
 
 /** Returns the matching pods in sorted order, so that a seed always chooses the same ones. */

@@ -25,15 +25,16 @@ export function buildServices(
   services: readonly Stored<Service>[],
   slices: readonly EndpointSlice[],
 ): ServiceAddresses[] {
-  const keyOf = (namespace: string | undefined, name: string | undefined) => `${namespace}/${name}`;
+  const getKey = (namespace: string | undefined, name: string | undefined) =>
+    `${namespace}/${name}`;
   const byService = Map.groupBy(slices, ({ metadata }) =>
-    keyOf(metadata.namespace, metadata.labels?.[SERVICE_LABEL]),
+    getKey(metadata.namespace, metadata.labels?.[SERVICE_LABEL]),
   );
   return services.map(({ metadata, spec }) => ({
     namespace: metadata.namespace,
     name: metadata.name,
     addresses: (spec?.clusterIPs ?? []).filter((address) => address !== "None"),
-    endpoints: (byService.get(keyOf(metadata.namespace, metadata.name)) ?? []).flatMap(
+    endpoints: (byService.get(getKey(metadata.namespace, metadata.name)) ?? []).flatMap(
       listEndpoints,
     ),
   }));

@@ -132,9 +132,9 @@ function change(
 /** Flips one bit in each of `count` equal parts of the file, so that no flip reverts another. */
 function flipBits(fd: number, size: number, count: number, random: Random): void {
   const byte = Buffer.alloc(1);
-  const startOf = (part: number) => Math.floor((part * size) / count);
+  const getStart = (part: number) => Math.floor((part * size) / count);
   for (let part = 0; part < count; part++) {
-    const position = startOf(part) + randomInt(random, startOf(part + 1) - startOf(part));
+    const position = getStart(part) + randomInt(random, getStart(part + 1) - getStart(part));
     // The pod has truncated the file meanwhile.
     if (fs.readSync(fd, byte, 0, 1, position) === 0) return;
     byte.writeUInt8(byte.readUInt8() ^ (1 << randomInt(random, 8)));

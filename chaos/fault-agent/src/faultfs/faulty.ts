@@ -18,7 +18,7 @@ export interface FaultyDeps {
   /** The active rules. The caller adds and removes them. */
   rules: ReadonlySet<Rule>;
   /** Returns the path of an inode in the container, or that of a name in it. */
-  pathOf(inode: number, name?: ByteString): string;
+  getPath(inode: number, name?: ByteString): string;
 }
 
 type Target = { inode: number; name?: ByteString };
@@ -142,7 +142,7 @@ class Injector {
   }
 
   private matching(method: Method, { inode, name }: Target): Rule[] {
-    const path = this.deps.pathOf(inode, name);
+    const path = this.deps.getPath(inode, name);
     return [...this.deps.rules].filter((rule) => rule.matches(method, path));
   }
 

@@ -45,7 +45,7 @@ export class Inodes {
   }
 
   /** Returns the names that lead from the root to an inode. */
-  namesOf(id: number): ByteString[] {
+  listNames(id: number): ByteString[] {
     const names: ByteString[] = [];
     for (let at = this.get(id).location; at; at = at.parent.location) names.push(at.name);
     return names.reverse();
@@ -64,7 +64,7 @@ export class Inodes {
   withPath<T>(id: number, use: (fd: number) => T): T {
     if (id === ROOT_INODE) return use(this.root);
     const fd = unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP"], () =>
-      openBeneath(this.root, this.namesOf(id).join("/")),
+      openBeneath(this.root, this.listNames(id).join("/")),
     );
     if (fd === undefined) throw staleError();
     try {

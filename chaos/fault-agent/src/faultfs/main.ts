@@ -48,9 +48,9 @@ await runMain(
 
     const inodes = new Inodes(root);
     const rules = new Set<Rule>();
-    const pathOf = (inode: number, name = "") =>
-      posix.join(flags["container-path"], ...[...inodes.namesOf(inode), name].map(toUtf8));
-    const fileSystem = withFaults(passthrough(inodes), { ...deps, rules, pathOf });
+    const getPath = (inode: number, name = "") =>
+      posix.join(flags["container-path"], ...[...inodes.listNames(inode), name].map(toUtf8));
+    const fileSystem = withFaults(passthrough(inodes), { ...deps, rules, getPath });
 
     const restrictions = mountFlags(pathOfDescriptor(root));
     const inherited =

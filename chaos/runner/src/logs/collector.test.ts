@@ -158,7 +158,7 @@ test("credentials in the experiment itself are redacted, but not references to t
     { name: "PASSWORD", valueFrom: { secretKeyRef: { name: "redis", key: "password" } } },
   ];
   const http = { url: "http://me:inurl@host", headers: { Authorization: "Bearer abcdefgh" } };
-  redactor.addSecretsOf({
+  redactor.addSecretsFrom({
     env,
     http,
     redis: { password: "$(PASSWORD)", sentinel: { password: "hush" } },

@@ -106,7 +106,7 @@ export class LogCollector {
     );
     this.components = new Set(stringsIn(spec, COMPONENT_LABELS));
     if (this.components.size > 0) this.namespaces.add(SYSTEM_NAMESPACE);
-    this.redactor.addSecretsOf(spec);
+    this.redactor.addSecretsFrom(spec);
     this.redactor.addDirectory(dirname(deps.workloadHost.install.dist), "flotilla");
     this.redactor.addDirectory(deps.requests.env["FLOTILLA_HOME"], "$FLOTILLA_HOME");
     this.redactor.addDirectory(deps.requests.env["HOME"], "~");

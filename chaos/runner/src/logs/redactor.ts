@@ -60,7 +60,7 @@ export class Redactor {
    * Hides the credentials that are written in an experiment itself: in fields, headers and
    * variables with telling names, and in URLs.
    */
-  addSecretsOf(value: unknown, name = ""): void {
+  addSecretsFrom(value: unknown, name = ""): void {
     if (typeof value === "string") {
       const literal = SECRET_NAME.test(name)
         ? value.replace(/^(Bearer|Basic) /, "")
@@ -70,7 +70,7 @@ export class Redactor {
       for (const [key, child] of Object.entries(value)) {
         // `secretName` and the like only refer to a Secret.
         if (!/(Name|Ref)$/.test(key)) {
-          this.addSecretsOf(child, key === "value" ? String(value["name"]) : key);
+          this.addSecretsFrom(child, key === "value" ? String(value["name"]) : key);
         }
       }
     }

@@ -176,7 +176,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
     output: { kind: "put" as const, revision },
   }));
 
-  const verdictOf = (revisions: number[]) => {
+  const getVerdict = (revisions: number[]) => {
     const history = {
       name: "etcd",
       ...validateHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]),
@@ -184,7 +184,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
     return evaluateRun({ ...run, histories: [history] }, { ...expect, watches: "complete" })
       .verdict;
   };
-  assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);
+  assert.deepEqual([getVerdict([2, 3, 4]), getVerdict([2, 4])], ["passed", "failed"]);
 });
 
 test("on a busy host, slowness is inconclusive, but incorrect data still fails", () => {

@@ -94,7 +94,7 @@ function allRuns({ runs, featured }: Story): string {
 
 function measurements(outcome: Outcome): string {
   const measured = figures(outcome);
-  const noteOf = ({ median, spread, limit, kept }: (typeof measured)[number]) => {
+  const formatNote = ({ median, spread, limit, kept }: (typeof measured)[number]) => {
     const details = [spread, limit ? `limit ${e(limit)}` : ""].filter(Boolean).join(", ");
     return `<b${kept ? "" : ' class="exceeded"'}>${median}</b>${details && ` <small class="soft">${details}</small>`}`;
   };
@@ -105,13 +105,13 @@ function measurements(outcome: Outcome): string {
         name,
         values: [values],
         ...(limitMs === undefined ? {} : { limit: limitMs }),
-        note: noteOf(figure),
+        note: formatNote(figure),
       };
     }),
   );
   const failures = measured
     .filter(({ name }) => !isDuration(name))
-    .map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
+    .map((figure) => `<p>${figure.label}: ${formatNote(figure)}</p>`);
   const legend = `${outcome.runs.length > 1 ? "Each dot is a run, and the line is the median. " : ""}A dashed red line is a limit.`;
   return `${chart && `<p class="caption">${legend}</p>${chart}`}${failures.join("")}`;
 }

@@ -122,13 +122,13 @@ export function latencyBars(
   // The range is wide enough that jitter doesn't look like a spike.
   const low = Math.floor(Math.log10(Math.min(slowestMs || 1, ...slowest.values())) - 0.1);
   const high = Math.max(low + 2, Math.log10(slowestMs));
-  const heightOf = (latencyMs: number) =>
+  const getHeight = (latencyMs: number) =>
     Math.max(1, Math.round((LATENCY_HEIGHT * (Math.log10(latencyMs) - low)) / (high - low)));
   const path = [...slowest]
-    .map(([step, latencyMs]) => `M${step} ${LATENCY_HEIGHT}h1v-${heightOf(latencyMs)}h-1z`)
+    .map(([step, latencyMs]) => `M${step} ${LATENCY_HEIGHT}h1v-${getHeight(latencyMs)}h-1z`)
     .join("");
   const guideMs = 10 ** Math.floor(high);
-  const y = LATENCY_HEIGHT - heightOf(guideMs) + 0.5;
+  const y = LATENCY_HEIGHT - getHeight(guideMs) + 0.5;
   const label = `<text class="dim" x="100%" y="${y > 12 ? y - 3 : y + 11}" text-anchor="end">${guideMs >= 1000 ? `${guideMs / 1000} s` : `${guideMs} ms`}</text>`;
   const scale = `<line class="guide" x2="100%" y1="${y}" y2="${y}"/>${label}`;
   return {

@@ -135,7 +135,7 @@ export const anomaliesText = (runs: readonly RunResult[]): string =>
  */
 export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: boolean }): string {
   const { summary, operations } = anomaly;
-  const tableOf = (maxRows: number) => {
+  const renderTable = (maxRows: number) => {
     const [head, ...rows] = buildRows(anomaly, maxRows);
     const titles = head?.cells ?? [];
     const body = rows.map(({ cells, isCulprit }) => {
@@ -152,12 +152,12 @@ export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: bo
       : `All ${operations.length}`;
   const hasDetails = withDetails && operations.length > ROWS_IN_HTML + 1;
   const details = hasDetails
-    ? `<details><summary>${count} operations</summary>${tableOf(ROWS_IN_DETAILS)}</details>`
+    ? `<details><summary>${count} operations</summary>${renderTable(ROWS_IN_DETAILS)}</details>`
     : "";
   const [key, ...otherKeys] = new Set(operations.map((operation) => operation.key));
   const caption =
     key && otherKeys.length === 0 ? `<p class="caption">The key is ${e(key)}.</p>` : "";
-  return `<h3 class="${sentenceClass(summary)}">${e(summary)}</h3>${tableOf(ROWS_IN_HTML)}${caption}${details}`;
+  return `<h3 class="${sentenceClass(summary)}">${e(summary)}</h3>${renderTable(ROWS_IN_HTML)}${caption}${details}`;
 }
 
 /** A workload's part of the JSON report. Its history has a file of its own. */

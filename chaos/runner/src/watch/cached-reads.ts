@@ -25,7 +25,7 @@ export class CountTimes {
    * Returns for how long `count` had been out of date when the read began at `atMs`, or 0 if it was
    * the newest count.
    */
-  ageOf(count: number, atMs: number): number {
+  getAgeMs(count: number, atMs: number): number {
     return Math.max(0, atMs - (this.acknowledgedMs[count + 1] ?? atMs));
   }
 }
@@ -68,7 +68,7 @@ export async function cachedReads(
         signal,
       });
       const observed = Number(items[0]?.data?.["count"] ?? -1);
-      cachedReads.push({ atMs, ageMs: times.ageOf(observed, atMs) });
+      cachedReads.push({ atMs, ageMs: times.getAgeMs(observed, atMs) });
     },
     async finish() {
       reader.close();

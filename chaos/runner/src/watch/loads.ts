@@ -85,12 +85,12 @@ export async function loadClients(
   }
   if (load.api?.resourceVersion === "0") {
     const labels = { [EXPERIMENT_LABEL]: experiment };
-    const objectOf = (client: number) => ({
+    const buildObject = (client: number) => ({
       name: `chaos-${experiment}-${load.name}-${client}`,
       namespace: NAMESPACE,
       labels,
     });
-    return Promise.all(clients.map((client) => cachedReads(objectOf(client), deps)));
+    return Promise.all(clients.map((client) => cachedReads(buildObject(client), deps)));
   }
   // Each client has a separate connection, to spread the reads over the API servers.
   return clients.map(() => {

@@ -78,7 +78,7 @@ export class RecoveryObserver {
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
       if (!areUnlisted()) {
         this.unlistings.push(
-          this.timeOf(
+          this.measureTime(
             "endpoints",
             "the affected endpoints were removed",
             view.when(view.slices, areUnlisted, ended),
@@ -98,7 +98,7 @@ export class RecoveryObserver {
     if (!hits.nodes.every(isLost)) {
       const what = `${nameList(hits.nodes)} ${hits.nodes.length > 1 ? "are" : "is"} NotReady`;
       this.detections.push(
-        this.timeOf(
+        this.measureTime(
           "detection",
           what,
           view.when(view.nodes, () => hits.nodes.every(isLost), ended),
@@ -156,7 +156,7 @@ export class RecoveryObserver {
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
-  private async timeOf(
+  private async measureTime(
     metric: AwaitedMetric,
     what: string,
     occurrence: Promise<number | "never">,

@@ -63,7 +63,7 @@ export class ClientPods {
   async create(name: string): Promise<void> {
     const { experiment, workload, namespace } = this;
     const { api, workloadHost } = this.deps;
-    const values = await Promise.all(workload.env.map((variable) => this.valueOf(variable)));
+    const values = await Promise.all(workload.env.map((variable) => this.resolveValue(variable)));
     for (const [i, variable] of workload.env.entries()) {
       this.variables.set(variable.name, Buffer.from(values[i] ?? "", "base64").toString());
     }
@@ -134,7 +134,7 @@ export class ClientPods {
   }
 
   /** Returns the value in base64. */
-  private async valueOf({ value = "", valueFrom }: EnvVar): Promise<string> {
+  private async resolveValue({ value = "", valueFrom }: EnvVar): Promise<string> {
     if (!valueFrom) return Buffer.from(value).toString("base64");
     const { name, key } = valueFrom.secretKeyRef;
     const { namespace } = this.workload;

@@ -103,7 +103,7 @@ export class WorkloadClient {
     session.process.write(invocationLine(++this.index, invocation, replica));
     const limitMs =
       options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
-    const completion = await this.completionOf(invocation, session, limitMs, replica);
+    const completion = await this.awaitCompletion(invocation, session, limitMs, replica);
     if (this.session) {
       this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
     }
@@ -185,7 +185,7 @@ export class WorkloadClient {
     return { stdout, stderr: log, closed };
   }
 
-  private async completionOf(
+  private async awaitCompletion(
     invocation: Invocation,
     { events }: Session,
     limitMs: number,

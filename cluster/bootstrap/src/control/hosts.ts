@@ -55,7 +55,7 @@ export class Hosts {
     const { items } = await this.api.list(Nodes);
     const reachable = items.filter((node) => getInternalIp(node) !== "");
     const found = await Promise.all(
-      reachable.map(async (node) => ({ node, socket: await this.socketOf(node) })),
+      reachable.map(async (node) => ({ node, socket: await this.getSocket(node) })),
     );
     const before = this.known;
     const hosts = found.map(({ node, socket }) => {
@@ -113,7 +113,7 @@ export class Hosts {
     this.tunnels.close();
   }
 
-  private async socketOf(node: Node): Promise<string> {
+  private async getSocket(node: Node): Promise<string> {
     return node.metadata.name === this.self
       ? AGENT_SOCKET
       : this.tunnels.open(joinHostPort(getInternalIp(node), AGENT_PORT));

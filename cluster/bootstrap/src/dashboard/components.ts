@@ -43,7 +43,7 @@ class KubeletHeartbeats {
     );
   }
 
-  stateOf(node: string): ProcessEntry["state"] {
+  getState(node: string): ProcessEntry["state"] {
     const atMs = this.renewals.get(node)?.atMs ?? Number.NEGATIVE_INFINITY;
     return this.clock.monotonic() - atMs > HEARTBEAT_TIMEOUT_MS ? "unreachable" : "running";
   }
@@ -86,7 +86,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         const { address: _, ...nodeState } = nodes.get(name) ?? { address };
         // An unreachable host may still be running. The dashboard shows that its node isn't ready.
         set(`node/${name}`, { role, address, state: "running", ...nodeState });
-        set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
+        set(`process/${name}/kubelet`, { state: kubelets.getState(name), pid: 0, restarts: 0 });
       }
 
       for (const pod of pods.items) {

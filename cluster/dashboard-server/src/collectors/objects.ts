@@ -16,14 +16,14 @@ import { WORKLOADS } from "../objects/workloads.ts";
  */
 export function objects(sources: Sources): Collector<AnyCluster> {
   const { clock, random, log, live } = sources;
-  const watchOf = (view: ReturnType<MakeView>) => new ViewWatch(view, sources.recordObject);
+  const createWatch = (view: ReturnType<MakeView>) => new ViewWatch(view, sources.recordObject);
   const [serviceView, sliceView] = services(sources);
   const views = [nodes, ...WORKLOADS, replicaSets, ingresses, warnings, imagePulls].map((make) =>
     make(sources),
   );
-  const watches = [...views, serviceView].map(watchOf);
-  const podWatch = watchOf(pods(sources));
-  const sliceWatch = watchOf(sliceView);
+  const watches = [...views, serviceView].map(createWatch);
+  const podWatch = createWatch(pods(sources));
+  const sliceWatch = createWatch(sliceView);
   let open: AbortController | undefined;
   let silent = new Set<string>();
   let caHash: string | undefined;

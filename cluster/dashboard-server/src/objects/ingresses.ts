@@ -5,7 +5,7 @@ import type { ObjectView } from "./view.ts";
 
 export const ingresses = ({ live }: Sources): ObjectView<Ingress> => ({
   type: Ingresses,
-  keyOf: ({ metadata: { namespace, name } }) => `ingress/${namespace}/${name}`,
+  getKey: ({ metadata: { namespace, name } }) => `ingress/${namespace}/${name}`,
   set({ metadata: { namespace, name }, spec }) {
     const hosts = [
       ...(spec?.defaultBackend ? [""] : []),

@@ -21,7 +21,7 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
 
   return {
     type: Nodes,
-    keyOf: (node) => (isHollow(node) ? undefined : `node/${node.metadata.name}`),
+    getKey: (node) => (isHollow(node) ? undefined : `node/${node.metadata.name}`),
     set({ metadata, spec, status }, at, isInitial) {
       const name = metadata.name!;
       const ready = isConditionTrue(status?.conditions, "Ready");

@@ -53,7 +53,7 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
     type: Pods,
     // Unlike a list from the watch cache, a consistent one has pages.
     options: { consistentRead: true },
-    keyOf: (pod) => (unlisted.has(getPodKey(pod)) ? undefined : getPodKey(pod)),
+    getKey: (pod) => (unlisted.has(getPodKey(pod)) ? undefined : getPodKey(pod)),
     set(pod, at, isInitial) {
       if (isControlPlanePod(pod)) return;
       const key = getPodKey(pod);

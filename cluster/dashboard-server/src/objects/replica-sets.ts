@@ -12,7 +12,7 @@ const getReplicaSetKey = ({ metadata: { namespace, name } }: ReplicaSet): Key<"r
 export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
   return {
     type: ReplicaSets,
-    keyOf: getReplicaSetKey,
+    getKey: getReplicaSetKey,
     set(object, at, isInitial) {
       const { metadata, spec, status } = object;
       const key = getReplicaSetKey(object);

@@ -68,7 +68,7 @@ export function services({
   return [
     {
       type: Services,
-      keyOf: ({ metadata: { namespace, name } }) => `service/${namespace}/${name}`,
+      getKey: ({ metadata: { namespace, name } }) => `service/${namespace}/${name}`,
       set(service, at, isInitial) {
         const { metadata, spec } = service;
         const key: Key<"service"> = `service/${metadata.namespace}/${metadata.name}`;

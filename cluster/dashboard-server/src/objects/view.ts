@@ -16,7 +16,7 @@ export interface ObjectView<T = KubeObject> {
    * The key under which the object's versions are recorded. If undefined, they aren't. Called after
    * `set`.
    */
-  keyOf?(object: T): string | undefined;
+  getKey?(object: T): string | undefined;
 }
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export type MakeView = (sources: Sources) => ObjectView<any>;

@@ -64,7 +64,7 @@ export class ViewWatch {
     if (before?.uid === uid && before.version === version) return;
     if (before && before.uid !== uid) this.delete(key, at);
     this.view.set(object, at, this.isFirst);
-    const recorded = this.view.keyOf?.(object);
+    const recorded = this.view.getKey?.(object);
     this.known.set(key, { uid, version, recorded });
     if (recorded) this.recordObject(recorded, object);
   }

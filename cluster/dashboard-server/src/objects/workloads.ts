@@ -14,21 +14,21 @@ import type { Key, WorkloadEntry } from "@flotilla/recording";
 import type { MakeView } from "./view.ts";
 
 /**
- * Creates the view of one workload kind. `entryOf` extracts the counts, whose field names differ by
- * kind.
+ * Creates the view of one workload kind. `buildEntry` extracts the counts, whose field names differ
+ * by kind.
  */
-function workload<T>(type: ResourceType<T>, entryOf: (object: T) => WorkloadEntry): MakeView {
-  const keyOf = (namespace: string, name: string): Key<"workload"> =>
+function workload<T>(type: ResourceType<T>, buildEntry: (object: T) => WorkloadEntry): MakeView {
+  const getKey = (namespace: string, name: string): Key<"workload"> =>
     `workload/${namespace}/${type.kind}/${name}`;
   const keyOfObject = (object: T) => {
     const { namespace, name } = (object as KubeObject).metadata;
-    return keyOf(namespace!, name!);
+    return getKey(namespace!, name!);
   };
   return ({ live }) => ({
     type,
-    keyOf: keyOfObject,
-    set: (object: T) => live.set(keyOfObject(object), entryOf(object)),
-    delete: (namespace, name) => live.delete(keyOf(namespace, name)),
+    getKey: keyOfObject,
+    set: (object: T) => live.set(keyOfObject(object), buildEntry(object)),
+    delete: (namespace, name) => live.delete(getKey(namespace, name)),
   });
 }
 

@@ -598,7 +598,7 @@ export class Cluster {
   watchFailures(): () => Promise<void> {
     const runningComponents = () => this.components(({ state }) => state === "running");
     return new CrashLoopDetector(this.deps.clock, runningComponents, (component) =>
-      this.lastErrorOf(component),
+      this.findLastError(component),
     ).check;
   }
 
@@ -606,7 +606,7 @@ export class Cluster {
    * Returns the last error in a component's logs, or undefined if there is none. Its newest
    * container may not have failed yet.
    */
-  lastErrorOf(component: ComponentStatus): string | undefined {
+  findLastError(component: ComponentStatus): string | undefined {
     const files = this.node(component.node)?.logFiles(component.component) ?? [];
     for (const file of files) {
       const error = lastError(readFileSync(file, "utf8").replace(CRI_PREFIX, ""));

@@ -160,7 +160,7 @@ async function findInImages(
   // etcd comes last, because its image also exists for a version that doesn't.
   for (const component of DISTRIBUTED_COMPONENTS.toReversed()) {
     const image = getOfficialImage(component, version);
-    const layers = store.layersOf(store.find(image) ?? (await pull(image)));
+    const layers = store.listLayerDirs(store.find(image) ?? (await pull(image)));
 
     for (const name of [component, ...(component === "etcd" ? ETCD_TOOLS : [])]) {
       const path = locate(layers, resolveIn(layers, `${IMAGE_BIN_DIR}/${name}`));

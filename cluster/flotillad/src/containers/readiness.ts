@@ -39,15 +39,15 @@ export class Readiness {
 
   async update(cluster: Cluster): Promise<void> {
     const { clock } = this;
-    const fileOf = (name: string) => join(cluster.layout.nodeTools(name), "ready");
+    const getFile = (name: string) => join(cluster.layout.nodeTools(name), "ready");
     const mark = (name: string) => {
       mkdirSync(cluster.layout.nodeTools(name), { recursive: true });
-      writeFileSync(fileOf(name), "");
+      writeFileSync(getFile(name), "");
     };
     const running = cluster.all().filter(({ state }) => state === "running");
     const keep = (names: readonly string[]) => {
       for (const name of this.ready) {
-        if (!names.includes(name)) rmSync(fileOf(name), { force: true });
+        if (!names.includes(name)) rmSync(getFile(name), { force: true });
       }
       this.ready = new Set(names);
     };

@@ -48,7 +48,9 @@ function saveImage(parent: string, names: string[], version: string): string {
 function readVersions(store: ImageStore): string[] {
   return store
     .list()
-    .map((image) => `${image.name} ${readFileSync(join(store.layersOf(image)[0]!, "version"))}`)
+    .map(
+      (image) => `${image.name} ${readFileSync(join(store.listLayerDirs(image)[0]!, "version"))}`,
+    )
     .sort();
 }
 

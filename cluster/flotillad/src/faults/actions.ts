@@ -77,7 +77,7 @@ async function actOnHollowNode(
   name: string,
   action: LifecycleAction,
 ): Promise<string> {
-  const isDead = hollow.stateOf(name) === "dead";
+  const isDead = hollow.getState(name) === "dead";
   switch (action) {
     case LifecycleAction.KILL:
       await hollow.setPower([name], "dead");

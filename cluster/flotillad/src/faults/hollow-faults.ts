@@ -5,7 +5,7 @@ import { findFaultNode } from "@flotilla/faults";
 import { type Fault, type NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { describeNodes, type HollowNodes, notOnHollowNode } from "../nodes/index.ts";
 
-type Hollow = Pick<HollowNodes, "has" | "stateOf" | "setPower" | "restorePower" | "partition">;
+type Hollow = Pick<HollowNodes, "has" | "getState" | "setPower" | "restorePower" | "partition">;
 
 /**
  * A fault's part on hollow nodes, and what remains for the real ones. At least one of them is set.
@@ -176,7 +176,7 @@ class HollowPowerFault implements InjectedFault {
    */
   private inState(state: string): string[] {
     return this.names.filter(
-      (name) => this.hollow.has(name) && this.hollow.stateOf(name) === state,
+      (name) => this.hollow.has(name) && this.hollow.getState(name) === state,
     );
   }
 }

@@ -30,7 +30,7 @@ const LEASE_LOST = /leaderelection lost"?$/i;
 export class CrashLoopDetector {
   private readonly clock: Clock;
   private readonly components: () => Promise<readonly ComponentStatus[]>;
-  private readonly lastErrorOf: (component: ComponentStatus) => string | undefined;
+  private readonly findLastError: (component: ComponentStatus) => string | undefined;
   /**
    * Each component's restart count at the first check. It is lowered when a new pod resets the
    * count.
@@ -44,11 +44,11 @@ export class CrashLoopDetector {
   constructor(
     clock: Clock,
     components: () => Promise<readonly ComponentStatus[]>,
-    lastErrorOf: (component: ComponentStatus) => string | undefined,
+    findLastError: (component: ComponentStatus) => string | undefined,
   ) {
     this.clock = clock;
     this.components = components;
-    this.lastErrorOf = lastErrorOf;
+    this.findLastError = findLastError;
     this.startedMs = clock.monotonic();
   }
 
@@ -61,7 +61,7 @@ export class CrashLoopDetector {
     this.checkedMs = this.clock.monotonic();
     const looping = (await this.countExits()).filter(({ exits }) => exits >= MAX_EXITS);
     const failing = looping
-      .map(({ status }) => ({ ...status, why: this.lastErrorOf(status) }))
+      .map(({ status }) => ({ ...status, why: this.findLastError(status) }))
       .find(({ why = "" }) => !LEASE_LOST.test(why));
     if (!failing || this.clock.monotonic() - this.startedMs < STARTUP_GRACE_MS) return;
     const { component, node, why } = failing;

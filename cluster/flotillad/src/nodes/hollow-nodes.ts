@@ -45,11 +45,11 @@ export class HollowNodes {
   private restartCheck: Timer | undefined;
   /** The process that has the latest state. */
   private syncedPid: number | undefined;
-  private readonly nodesOf = cached(
+  private readonly listNodeNames = cached(
     (spec: ClusterSpec) =>
       new Map(spec.hollowPools?.flatMap(listHollowNodes).map((node) => [node.name, node])),
   );
-  private readonly setOf = cached((names: readonly string[]) => new Set(names));
+  private readonly getNameSet = cached((names: readonly string[]) => new Set(names));
 
   constructor(state: ClusterState, deps: HollowNodesDeps) {
     this.state = state;
@@ -65,14 +65,14 @@ export class HollowNodes {
       name,
       pool: pool.name,
       zone,
-      state: this.stateOf(name),
+      state: this.getState(name),
     }));
   }
 
-  stateOf(name: string): HollowPower {
+  getState(name: string): HollowPower {
     const { desired, down, pausedHollow } = this.state;
-    if (desired === "stopped" || this.setOf(down).has(name)) return "dead";
-    return pausedHollow && this.setOf(pausedHollow).has(name) ? "paused" : "running";
+    if (desired === "stopped" || this.getNameSet(down).has(name)) return "dead";
+    return pausedHollow && this.getNameSet(pausedHollow).has(name) ? "paused" : "running";
   }
 
   /** Returns the warnings for `flotilla status`, whose components are those of real nodes. */
@@ -155,7 +155,7 @@ export class HollowNodes {
    */
   specChanged(before: ClusterSpec): void {
     const { state } = this;
-    const old = this.nodesOf(before);
+    const old = this.listNodeNames(before);
     const isRemoved = (name: string) => old.has(name) && !this.has(name);
     const leaving = [...(state.leavingHollow ?? []), ...old.keys()].filter(
       (name) => !this.has(name),
@@ -166,7 +166,7 @@ export class HollowNodes {
   }
 
   private get nodes(): ReadonlyMap<string, HollowNodeSpec> {
-    return this.nodesOf(this.state.spec);
+    return this.listNodeNames(this.state.spec);
   }
 
   private sync(): Promise<void> {

@@ -21,18 +21,18 @@ test("a partially created node network is recreated, and the others are kept", {
   const driver = new NetnsDriver(dir, { isRoot: true }, { log: silentLogger });
   const addresses = (node: NodeSpec) =>
     run([...driver.enterNode(node), "ip", "-4", "-brief", "address"]);
-  const namespaceOf = (node: NodeSpec) =>
+  const readNamespace = (node: NodeSpec) =>
     run([...driver.enterNode(node), "readlink", "/proc/self/ns/net"]);
   try {
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
-    const untouched = await namespaceOf(WORKER1!);
+    const untouched = await readNamespace(WORKER1!);
     // Simulates the state of cp1's network after the setup script was killed.
     await run([...driver.enterNode(CP1!), "ip", "address", "flush", "dev", "eth0"]);
     writeFileSync(join(dir, "cp1.making"), "");
 
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     assert.match(await addresses(CP1!), /eth0@\S+ +UP +172\.30\.0\.11\/24/);
-    assert.equal(await namespaceOf(WORKER1!), untouched);
+    assert.equal(await readNamespace(WORKER1!), untouched);
     const connect = `net.connect(9, "${WORKER1!.address}").on("error", ({ code }) => console.log(code))`;
     assert.equal(
       await run([...driver.enterNode(CP1!), process.execPath, "-e", connect]),

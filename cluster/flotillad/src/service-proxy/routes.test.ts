@@ -41,10 +41,10 @@ test("the Ingress or Gateway with the most specific host wins", () => {
     [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
   );
 
-  const sourceOf = (host: string) => findHostRoute(hostRoutes, host)?.source;
-  assert.equal(sourceOf("web.localhost"), "ingress default/exact");
-  assert.equal(sourceOf("other.localhost"), "ingress default/wild");
-  assert.equal(sourceOf("example.com"), "ingress default/all");
+  const getSource = (host: string) => findHostRoute(hostRoutes, host)?.source;
+  assert.equal(getSource("web.localhost"), "ingress default/exact");
+  assert.equal(getSource("other.localhost"), "ingress default/wild");
+  assert.equal(getSource("example.com"), "ingress default/all");
 
   assert.deepEqual(findHostRoute(hostRoutes, "shop.localhost"), {
     host: "shop.localhost",

@@ -73,7 +73,7 @@ export async function exportSnapshot(
     })),
     ...images.pulled.map((image) => ({
       image: { ...image.config, name: image.name },
-      layers: imageStore.layersOf(image),
+      layers: imageStore.listLayerDirs(image),
     })),
   ];
   for (const { image, layers } of sources) {

@@ -35,7 +35,7 @@ export class LocalFaults implements FaultHost {
 
   apply(fault: NodeFault): Promise<ApplyFaultReply> {
     return this.mutex.runExclusive(fault.id, async () => {
-      const entry = await this.entryOf(fault);
+      const entry = await this.getEntry(fault);
       entry.lease?.cancel();
       entry.lease = this.deps.clock.setTimeout(() => this.expire(fault), NODE_FAULT_LEASE_MS);
       await entry.injected.apply();
@@ -70,7 +70,7 @@ export class LocalFaults implements FaultHost {
    * Returns a fault's entry, and creates it if necessary. If the fault has changed, as when a peer
    * gets another MAC address, its previous version is healed and replaced.
    */
-  private async entryOf(fault: NodeFault): Promise<Entry> {
+  private async getEntry(fault: NodeFault): Promise<Entry> {
     const text = JSON.stringify(fault);
     const before = this.entries.get(fault.id);
     if (before?.text === text) return before;

@@ -74,12 +74,12 @@ export class Components {
       state: !main ? State.EXITED : isPaused(main) ? State.PAUSED : State.RUNNING,
       pid: main?.pid ?? 0,
       restarts,
-      startedMs: main ? this.startOf(name, main) : 0,
+      startedMs: main ? this.getStart(name, main) : 0,
       service: isService,
     }));
   }
 
-  private startOf(name: string, main: ProcessId): number {
+  private getStart(name: string, main: ProcessId): number {
     const before = this.started.get(name);
     if (before?.pid === main.pid && before.startTicks === main.startTicks) return before.atMs;
     const atMs = startTimeMs(main, this.clock.now());

@@ -48,7 +48,7 @@ export class Services {
 
   constructor(node: Pick<Node, "config" | "paths" | "sandbox" | "pids">, deps: BaseDeps) {
     this.node = node;
-    this.all = node.config.services.map((service) => new Supervised(this.specOf(service), deps));
+    this.all = node.config.services.map((service) => new Supervised(this.buildSpec(service), deps));
   }
 
   find(name: string): Supervised | undefined {
@@ -98,25 +98,25 @@ export class Services {
       sinceMs: process
         ? Math.floor(statSync(spec.recordFile, { throwIfNoEntry: false })?.mtimeMs ?? 0)
         : 0,
-      command: this.commandOf(this.configOf(spec.component)),
+      command: this.buildCommand(this.getConfig(spec.component)),
       logFile: resolve("/", relative(this.node.paths.root || "/", spec.logFile)),
       disabled: this.isDisabled(spec.component),
-      ...this.describeUnit(this.configOf(spec.component)),
+      ...this.describeUnit(this.getConfig(spec.component)),
     }));
   }
 
   private meetsConditions(name: string): boolean {
-    const service = this.configOf(name);
+    const service = this.getConfig(name);
     const paths = service.hasUnit ? this.getUnit(service).conditionPaths : [];
     return paths.every((path) => this.files.list(dirname(path))?.includes(basename(path)));
   }
 
   private isDisabled(name: string): boolean {
-    return existsSync(this.configOf(name).disabledFile);
+    return existsSync(this.getConfig(name).disabledFile);
   }
 
   private setDisabled(name: string, disabled: boolean): void {
-    const { disabledFile } = this.configOf(name);
+    const { disabledFile } = this.getConfig(name);
     if (!disabledFile) throw new UsageError(`"${name}" always starts with this node`);
     makeNodeDirectory(this.node.paths.root, dirname(disabledFile));
     if (disabled) {
@@ -126,19 +126,25 @@ export class Services {
     }
   }
 
-  private configOf(name: string): ServiceConfig {
+  private getConfig(name: string): ServiceConfig {
     const found = this.node.config.services.find((service) => service.name === name);
     if (!found) throw new Error(`the configuration no longer has the service "${name}"`);
     return found;
   }
 
-  private specOf({ name, command, logFile, recordFile, runsOnHost }: ServiceConfig): ProcessSpec {
+  private buildSpec({
+    name,
+    command,
+    logFile,
+    recordFile,
+    runsOnHost,
+  }: ServiceConfig): ProcessSpec {
     const { node } = this;
     return {
       component: name,
       argv: () => {
         const enter = runsOnHost ? [] : enterAsService(node.sandbox);
-        return [...enter, ...this.commandOf(this.configOf(name))];
+        return [...enter, ...this.buildCommand(this.getConfig(name))];
       },
       env: command?.env ?? {},
       logFile,
@@ -152,7 +158,7 @@ export class Services {
    * Returns a service's command line. A unit that can't start gets a command that logs the reason,
    * and fails.
    */
-  private commandOf(service: ServiceConfig): string[] {
+  private buildCommand(service: ServiceConfig): string[] {
     const { command, hasUnit, environmentFile, argumentsVariable } = service;
     if (hasUnit) {
       try {

@@ -149,14 +149,14 @@ export class Freezer {
 /** Groups processes so that each comes in a later group than its parent. */
 function generations(all: readonly ProcessId[]): ProcessId[][] {
   const parents = new Map(all.map(({ pid }) => [pid, readStat(pid)?.ppid ?? 0]));
-  const depthOf = (pid: number): number => {
+  const getDepth = (pid: number): number => {
     let depth = 0;
     for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at)) {
       depth++;
     }
     return depth;
   };
-  return [...Map.groupBy(all, ({ pid }) => depthOf(pid))]
+  return [...Map.groupBy(all, ({ pid }) => getDepth(pid))]
     .sort(([a], [b]) => a - b)
     .map(([, generation]) => generation);
 }

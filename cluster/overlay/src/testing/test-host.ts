@@ -40,7 +40,7 @@ const deps = {
   clock: systemClock,
   log: { ...silentLogger, error: fail },
   ip: runIp,
-  mtuOf: readMtu,
+  getMtu: readMtu,
   createLink,
   writeCniConfig: () => {},
 };

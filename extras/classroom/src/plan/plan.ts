@@ -15,7 +15,7 @@ export interface ClassroomView {
   /** All StatefulSets in the namespace, including those that the classroom doesn't own. */
   sets: readonly Stored<StatefulSet>[];
   /** Renders the objects of a student's cluster. */
-  objectsOf: (student: string) => ClusterObjects;
+  renderObjects: (student: string) => ClusterObjects;
   /** How many labs of the classroom a student has completed. */
   labsDone: (student: string) => number;
   idleTimeoutMs: number;
@@ -57,7 +57,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
   const conflicts: string[] = [];
   const leftMs: number[] = [];
   for (const student of students) {
-    const objects = view.objectsOf(student);
+    const objects = view.renderObjects(student);
     const set = sets.find(({ metadata }) => metadata.name === objects.name);
     if (set && !isOwned(set)) {
       conflicts.push(objects.name);

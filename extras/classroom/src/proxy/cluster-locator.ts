@@ -24,7 +24,7 @@ export class ClusterLocator {
    * Returns the current token of a student's cluster, even if it is paused. Undefined if there is
    * no such cluster.
    */
-  tokenOf(cluster: string): string | undefined {
+  findToken(cluster: string): string | undefined {
     const set = this.sets().lister.get(cluster, this.namespace);
     return set?.metadata.labels?.[STUDENT] === undefined ? undefined : getToken(this.key, set);
   }
@@ -33,7 +33,7 @@ export class ClusterLocator {
    * Returns the dashboard's host:port, or undefined while the cluster is paused or its pod has not
    * started.
    */
-  serverOf(cluster: string): string | undefined {
+  findServer(cluster: string): string | undefined {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
     if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) {
       return undefined;

@@ -39,8 +39,8 @@ before(async () => {
   });
   dashboardAt = await listenOn(dashboard, "127.0.0.1", 0);
   const locator = {
-    tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
-    serverOf: () => (isRunning ? `${address}:${dashboardAt.port}` : undefined),
+    findToken: (cluster: string) => (cluster === "math-ana" ? token : undefined),
+    findServer: () => (isRunning ? `${address}:${dashboardAt.port}` : undefined),
   };
   proxy = await new DashboardProxy(
     locator,

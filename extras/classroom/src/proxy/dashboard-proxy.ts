@@ -39,13 +39,13 @@ const TEXT = { "content-type": "text/plain; charset=utf-8" };
  * Requests must carry the token of the current link, or its session cookie.
  */
 export class DashboardProxy {
-  private readonly locator: Pick<ClusterLocator, "tokenOf" | "serverOf">;
+  private readonly locator: Pick<ClusterLocator, "findToken" | "findServer">;
   private readonly usage: Pick<UsageRecorder, "record">;
   private readonly log: Logger;
   private readonly connections = new Map<string, number>();
 
   constructor(
-    locator: Pick<ClusterLocator, "tokenOf" | "serverOf">,
+    locator: Pick<ClusterLocator, "findToken" | "findServer">,
     usage: Pick<UsageRecorder, "record">,
     log: Logger,
   ) {
@@ -69,7 +69,7 @@ export class DashboardProxy {
     client: ServerResponse | Duplex,
   ): { code: number; message: string } | undefined {
     const cluster = getClusterName(request);
-    const token = this.locator.tokenOf(cluster);
+    const token = this.locator.findToken(cluster);
     if (token === undefined) {
       return { code: 404, message: "There is no student's cluster at this address\n" };
     }
@@ -97,7 +97,7 @@ export class DashboardProxy {
     if (rejection) return void response.writeHead(rejection.code, TEXT).end(rejection.message);
     const cluster = getClusterName(request);
     if (isUserActivity(request)) this.usage.record(cluster);
-    const server = this.locator.serverOf(cluster);
+    const server = this.locator.findServer(cluster);
     if (!server) return unavailable(request, response);
     try {
       const outgoing = requestTo(server, request, forwardedHeaders(request));
@@ -125,15 +125,15 @@ export class DashboardProxy {
     if (rejection) return rejectUpgrade(socket, rejection.code);
 
     const cluster = getClusterName(request);
-    const server = this.locator.serverOf(cluster);
+    const server = this.locator.findServer(cluster);
     if (!server) return rejectUpgrade(socket, 503);
 
     try {
       const outgoing = requestTo(server, request, request.headers);
-      const token = this.locator.tokenOf(cluster);
+      const token = this.locator.findToken(cluster);
       const isInteractive = INTERACTIVE_PATH.test(request.url ?? "");
       socket.on("data", () => {
-        if (this.locator.tokenOf(cluster) === token) {
+        if (this.locator.findToken(cluster) === token) {
           if (isInteractive) this.usage.record(cluster);
           return;
         }

@@ -37,7 +37,7 @@ test("results of running clusters are saved, and those of other clusters are ret
     return { classroom: { student, labs: rows }, results: "{}" };
   };
   const locator = {
-    serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`),
+    findServer: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`),
   } as unknown as ClusterLocator;
 
   const collecting = new ResultsCollector(

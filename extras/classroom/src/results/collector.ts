@@ -53,7 +53,7 @@ export class ResultsCollector {
     while (!signal.aborted) {
       const running = [];
       for (const set of sets.lister.list({ namespace: this.namespace })) {
-        const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
+        const server = set.metadata.labels?.[STUDENT] && locator.findServer(set.metadata.name);
         if (server) running.push({ set, server });
       }
       for (const server of this.lastResponseMs.keys()) {

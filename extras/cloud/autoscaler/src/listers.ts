@@ -23,23 +23,23 @@ export function createListers(factory: InformerFactory): {
 } {
   const informers: InformerSync[] = [];
 
-  const listerOf = <T extends KubeObject>(type: ResourceType<T>) => {
+  const getLister = <T extends KubeObject>(type: ResourceType<T>) => {
     const informer = factory.informer(type);
     informers.push(informer);
     return informer.lister;
   };
 
-  const namespaces = listerOf(Namespaces);
+  const namespaces = getLister(Namespaces);
   const listers: Listers = {
     namespace: (name) => namespaces.get(name),
     volumes: new VolumeCatalog({
-      claims: listerOf(PersistentVolumeClaims),
-      volumes: listerOf(PersistentVolumes),
-      classes: listerOf(StorageClasses),
-      csiNodes: listerOf(CSINodes),
-      csiDrivers: listerOf(CSIDrivers),
-      capacities: listerOf(CSIStorageCapacities),
-      attachments: listerOf(VolumeAttachments),
+      claims: getLister(PersistentVolumeClaims),
+      volumes: getLister(PersistentVolumes),
+      classes: getLister(StorageClasses),
+      csiNodes: getLister(CSINodes),
+      csiDrivers: getLister(CSIDrivers),
+      capacities: getLister(CSIStorageCapacities),
+      attachments: getLister(VolumeAttachments),
     }),
     // Only the default topology spread constraints read these, and they affect scores, not filters.
     services: () => [],

@@ -36,7 +36,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
     debug: `${id}: ${target} instances of the type ${type}, ${min} to ${max} are possible`,
   });
 
-  const groupOf = async (node: ExternalGrpcNode | undefined): Promise<NodeGroup | undefined> => {
+  const findGroup = async (node: ExternalGrpcNode | undefined): Promise<NodeGroup | undefined> => {
     for (const group of groups.list()) {
       if ((await groups.members(group.id)).some((member) => isNodeOf(node, member))) return group;
     }
@@ -46,7 +46,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
   const handlers = {
     nodeGroups: async () => ({ nodeGroups: groups.list().map(toProto) }),
     nodeGroupForNode: async ({ node }: { node: ExternalGrpcNode | undefined }) => {
-      const group = await groupOf(node);
+      const group = await findGroup(node);
       return { nodeGroup: group ? toProto(group) : { id: "", minSize: 0, maxSize: 0, debug: "" } };
     },
     gpuLabel: async () => ({ label: "" }),

@@ -79,7 +79,7 @@ export class Templates {
     return object?.metadata.namespace === metadata.namespace ? object : undefined;
   }
 
-  typeOf(ref: Ref): Promise<ResourceType<KubeObject> | undefined> {
+  findType(ref: Ref): Promise<ResourceType<KubeObject> | undefined> {
     return this.kinds.find(ref);
   }
 

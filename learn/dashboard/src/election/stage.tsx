@@ -42,9 +42,9 @@ export function Stage({
     members.map(({ name }, i) => [name, computePosition(i, members.length)]),
   );
 
-  const roleOf = ({ role }: ReplayedMember) => election.roles[role] ?? states[role] ?? role;
-  const statusOf = (member: ReplayedMember) =>
-    [roleOf(member), member.term !== undefined && nodes.term(member.term)]
+  const describeRole = ({ role }: ReplayedMember) => election.roles[role] ?? states[role] ?? role;
+  const describeStatus = (member: ReplayedMember) =>
+    [describeRole(member), member.term !== undefined && nodes.term(member.term)]
       .filter(Boolean)
       .join(" · ");
 
@@ -53,14 +53,14 @@ export function Stage({
       <svg
         viewBox={`0 0 ${SIZE.width} ${SIZE.height}`}
         role="img"
-        aria-label={members.map((each) => `${each.name}: ${statusOf(each)}`).join("; ")}
+        aria-label={members.map((each) => `${each.name}: ${describeStatus(each)}`).join("; ")}
       >
         {members.map((member, i) => (
           <Member
             key={member.name}
             member={member}
             at={computePosition(i, members.length)}
-            status={statusOf(member)}
+            status={describeStatus(member)}
             voters={voters}
             isActing={
               step.kind !== "fault" && step.kind !== "contact" && step.record.member === member.name

@@ -117,7 +117,7 @@ function SpeedList({ speed, choose }: Pick<SpeedControl, "speed" | "choose">) {
     >
       {SPEEDS.map((one) => (
         <option key={one} value={String(one)}>
-          {strings.speedOf(one)}
+          {strings.formatSpeed(one)}
         </option>
       ))}
     </select>

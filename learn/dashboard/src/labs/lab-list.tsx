@@ -9,7 +9,7 @@ import { useCatalog } from "./use-catalog.ts";
 export function LabList({ classroom: { labs, student } }: { classroom: Classroom }) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();
-  const { isSimulated, obstacleOf, next, start } = useCatalog(labs);
+  const { isSimulated, findObstacle, next, start } = useCatalog(labs);
   const topics = [...new Set(labs.map(({ topic }) => topic))];
 
   return (
@@ -24,10 +24,10 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
               .filter((lab) => lab.topic === topic)
               .map((lab) => (
                 <li key={lab.name}>
-                  <LabCard lab={lab} obstacle={obstacleOf(lab)} />
+                  <LabCard lab={lab} obstacle={findObstacle(lab)} />
                   <button
                     type="button"
-                    disabled={obstacleOf(lab) !== undefined}
+                    disabled={findObstacle(lab) !== undefined}
                     aria-label={`${strings.start}: ${lab.title}`}
                     onClick={() => start(lab)}
                   >

@@ -6,7 +6,7 @@ interface Catalog {
   /** Whether this cluster only exists in the browser. */
   isSimulated: boolean;
   /** Returns why a lab can't run on this cluster, or undefined if it can. */
-  obstacleOf(lab: LabRow): string | undefined;
+  findObstacle(lab: LabRow): string | undefined;
   /** The suggested lab, among those that can run on this cluster. */
   next: LabRow | undefined;
   start(lab: LabRow): void;
@@ -21,16 +21,16 @@ export function useCatalog(labs: readonly LabRow[], current?: string): Catalog {
   const { labs: strings } = useTexts();
   const isSimulated = dashboard.deps.speedControl !== undefined;
   const { controlPlanes, workers } = dashboard.fleet.value;
-  const obstacleOf = ({ needs }: LabRow) => {
+  const findObstacle = ({ needs }: LabRow) => {
     if (needs.realNodes && isSimulated) return strings.needsRealNodes;
     const isLargeEnough =
       controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
     return isLargeEnough ? undefined : strings.needs(needs.controlPlanes, needs.workers);
   };
-  const available = labs.filter((lab) => lab.name === current || !obstacleOf(lab));
+  const available = labs.filter((lab) => lab.name === current || !findObstacle(lab));
   return {
     isSimulated,
-    obstacleOf,
+    findObstacle,
     next: nextLab(available, current),
     start({ name }) {
       dashboard.labs.send({ action: "start", lab: name });

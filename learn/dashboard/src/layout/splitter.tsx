@@ -19,7 +19,7 @@ const KEYS: Record<"vertical" | "horizontal", Record<string, number>> = {
 export function Splitter({ pane, label }: { pane: Pane; label: string }) {
   const { layout } = useDashboard();
   const orientation = pane === "terminal" ? "horizontal" : "vertical";
-  const size = layout.sizeOf(pane);
+  const size = layout.getSize(pane);
 
   const drag = (splitter: HTMLElement, { pointerId, clientX, clientY }: PointerEvent) => {
     const bounds = splitter.parentElement?.getBoundingClientRect();

@@ -22,7 +22,7 @@ export type Pane = keyof typeof PANES;
 
 export interface Layout {
   /** A pane's size in percent. Reading it subscribes to changes. */
-  sizeOf(pane: Pane): number;
+  getSize(pane: Pane): number;
   /** Sets a pane's size, within its limits. */
   resize(pane: Pane, percent: number): void;
   /**
@@ -40,7 +40,7 @@ export function createLayout({ storage }: Pick<DashboardDeps, "storage">): Layou
   const timeline = storage.getItem("timeline");
   const isTimelineExpanded = signal(timeline === null ? undefined : timeline === "expanded");
   return {
-    sizeOf: (pane) =>
+    getSize: (pane) =>
       sizes.value[pane] ??
       limited(pane, Number(storage.getItem(`size.${pane}`)) || PANES[pane].initial),
     resize(pane, percent) {

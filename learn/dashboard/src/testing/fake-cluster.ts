@@ -125,7 +125,7 @@ export class FakeCluster {
   /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
     const [component = "", node = ""] = target.endsWith("-leader")
-      ? this.leaderOf(target)
+      ? this.findLeader(target)
       : target.split("@");
     const key: Key = target.startsWith("pod/")
       ? (target as Key)
@@ -227,7 +227,7 @@ export class FakeCluster {
       .find(([, { role }]) => role === "leader")?.[0]
       .slice("member/".length);
   }
-  private leaderOf(target: string): string[] {
+  private findLeader(target: string): string[] {
     if (target === "etcd-leader") return ["etcd", this.etcdLeader() ?? ""];
     const component = `kube-${target.replace(/-leader$/, "")}`;
     return [component, this.world.get<"leader">(`leader/${component}`)?.node ?? ""];

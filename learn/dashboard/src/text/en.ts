@@ -42,7 +42,7 @@ export const en = {
     language: "Language",
     theme: "Theme",
     speed: "Simulation speed",
-    speedOf: (speed: number) => `Speed ${speed}×`,
+    formatSpeed: (speed: number) => `Speed ${speed}×`,
     resizePanel: "Width of the side panel",
     reached: (speed: number) => `actual: ${speed}×`,
     actualSpeedHint:

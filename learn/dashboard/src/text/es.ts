@@ -35,7 +35,7 @@ export const es: Texts = {
     language: "Idioma",
     theme: "Tema",
     speed: "Velocidad de la simulación",
-    speedOf: (speed) => `Velocidad ${speed}×`,
+    formatSpeed: (speed) => `Velocidad ${speed}×`,
     resizePanel: "Ancho del panel lateral",
     reached: (speed) => `real: ${speed}×`,
     actualSpeedHint:

@@ -73,7 +73,7 @@ async function follow(
   { print }: Terminal,
 ): Promise<number> {
   const notify = (update: DrillUpdate) => print(`${JSON.stringify(update)}\n`);
-  const notifyOf = (error: unknown) => notify(describeProblem(error, env.lab.language));
+  const notifyProblem = (error: unknown) => notify(describeProblem(error, env.lab.language));
   const server = new DrillServer(env, notify);
   const stdinClosed = new AbortController();
   const lines = createInterface({ input });
@@ -81,7 +81,7 @@ async function follow(
     try {
       server.execute(JSON.parse(line) as DrillCommand);
     } catch (error) {
-      notifyOf(error);
+      notifyProblem(error);
     }
   });
   lines.once("close", () => stdinClosed.abort());
@@ -89,7 +89,7 @@ async function follow(
     await server.run(stdinClosed.signal);
     return 0;
   } catch (error) {
-    notifyOf(error);
+    notifyProblem(error);
     return 1;
   }
 }

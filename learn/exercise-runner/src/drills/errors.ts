@@ -14,10 +14,10 @@ export class DrillError extends Error {
     this.localize = localize;
   }
 
-  static messageOf(error: unknown, language: Language): string {
+  static formatMessage(error: unknown, language: Language): string {
     return error instanceof DrillError
       ? error.localize(MESSAGES[language])
-      : LabError.messageOf(error, language);
+      : LabError.formatMessage(error, language);
   }
 }
 
@@ -33,6 +33,6 @@ export class ConsentError extends DrillError {
 }
 
 export const describeProblem = (error: unknown, language: Language): DrillUpdate => ({
-  problem: DrillError.messageOf(error, language),
+  problem: DrillError.formatMessage(error, language),
   ...(error instanceof ConsentError && { needs: error.needs }),
 });

@@ -60,7 +60,7 @@ export async function runLab(context: Context, options: LabOptions): Promise<num
     if (findBug(error)) {
       printErr(`flotilla: ${describeError(error)}\n`);
     } else {
-      const message = LabError.messageOf(error, config.language);
+      const message = LabError.formatMessage(error, config.language);
       new Screen(config, printErr).printMarkdown(`flotilla: ${message}`);
     }
     return 1;

@@ -15,7 +15,7 @@ export class LabError extends Error {
     this.localize = localize;
   }
 
-  static messageOf(error: unknown, language: Language): string {
+  static formatMessage(error: unknown, language: Language): string {
     return error instanceof LabError
       ? error.localize(MESSAGES[language])
       : (error as Error).message;

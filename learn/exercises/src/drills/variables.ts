@@ -32,11 +32,11 @@ export function shuffle<T>(
   seed: number,
   decision: string,
   items: readonly T[],
-  nameOf: (item: T) => string,
+  getName: (item: T) => string,
 ): T[] {
   const ranked = items.map((item) => ({
     item,
-    rank: randomFor(seed, decision, nameOf(item)).next(),
+    rank: randomFor(seed, decision, getName(item)).next(),
   }));
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
 }

@@ -82,7 +82,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
     string,
     string
   >;
-  const textOf = ({ name }: Question) => parseChoices(filled(texts[name] ?? name));
+  const getText = ({ name }: Question) => parseChoices(filled(texts[name] ?? name));
 
   const viewOfStep = (
     step: Step,
@@ -99,7 +99,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
         answer !== undefined && actual !== undefined && !isCorrect(answer, actual, of);
       return {
         name: of.name,
-        ...textOf(of),
+        ...getText(of),
         isPrediction,
         ...(answer !== undefined && { answer }),
         isWrong,
@@ -108,7 +108,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
 
     const predictions = () =>
       verdictsOfStep(lab, run, index).map(({ question, answer, actual, right }) => ({
-        question: textOf(question).text,
+        question: getText(question).text,
         answer,
         actual: formatValue(actual, language),
         right,

@@ -11,7 +11,7 @@ import { type Failover, flagValue } from "./failover.ts";
 export function controllerManager(
   servers: readonly string[],
   nodeName: string,
-  nameOf = newCandidate(nodeName),
+  getName = newCandidate(nodeName),
   failover: Failover = "default",
 ): Program {
   const config = {
@@ -28,16 +28,16 @@ export function controllerManager(
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-controller-manager", servers });
     const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
-    const clientOf = connectAccounts(process, servers);
-    const accessOf = (account: string) => ({ client: clientOf(account), readPath });
+    const getClient = connectAccounts(process, servers);
+    const getAccess = (account: string) => ({ client: getClient(account), readPath });
 
     const { manager } = createControllerManager(
-      { clock, random, log, client, readPath, accessOf },
+      { clock, random, log, client, readPath, getAccess },
       config,
     );
     const running = manager.run(
       new AbortController().signal,
-      buildElectionConfig("kube-controller-manager", nameOf(random), failover),
+      buildElectionConfig("kube-controller-manager", getName(random), failover),
     );
     void running.then(() => process.kill("leaderelection lost"));
   };

@@ -110,7 +110,7 @@ export class SimulatedKubeletClient extends KubeletClient {
    * @throws ApiError if no kubelet runs there
    */
   private find(node: string, verb: string, path: string): KubeletServer {
-    const { host, port } = this.addressOf(node);
+    const { host, port } = this.getAddress(node);
     const found = this.findKubelet(host);
     if (found && found.process.kind !== "ended") return found;
     const url = `https://${host}:${port}${path}`;

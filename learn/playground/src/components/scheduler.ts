@@ -9,7 +9,7 @@ import type { Failover } from "./failover.ts";
 export function scheduler(
   servers: readonly string[],
   nodeName: string,
-  nameOf = newCandidate(nodeName),
+  getName = newCandidate(nodeName),
   failover: Failover = "default",
 ): Program {
   return (process) => {
@@ -25,7 +25,7 @@ export function scheduler(
     informers.start(signal);
     const elector = new LeaderElector(
       deps,
-      buildElectionConfig("kube-scheduler", nameOf(random), failover),
+      buildElectionConfig("kube-scheduler", getName(random), failover),
     );
     void elector
       .run(signal, (term) => running.lead(term))

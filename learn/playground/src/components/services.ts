@@ -71,10 +71,10 @@ export class ServiceNetwork implements ServiceRoutes {
     );
   }
 
-  endpointOf({ node }: PodEndpoint, address: string, port: number): string | "none" | undefined {
+  findEndpoint({ node }: PodEndpoint, address: string, port: number): string | "none" | undefined {
     // A NodePort is served by the node that owns the address.
     const servingNode = this.nodes.find((each) => each.address === address)?.name ?? node;
-    const rule = this.rulesOf(servingNode).get(`TCP ${address}:${port}`);
+    const rule = this.getRules(servingNode).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
     const backends = rule.internal?.backends ?? rule.backends;
     const endpoint = backends.length > 1 ? this.choose(backends) : backends[0];
@@ -110,7 +110,7 @@ export class ServiceNetwork implements ServiceRoutes {
     return addresses;
   }
 
-  private rulesOf(node: string): Rules {
+  private getRules(node: string): Rules {
     const known = this.rules.get(node);
     if (known) return known;
     const address = this.nodes.find(({ name }) => name === node)?.address;

@@ -68,7 +68,7 @@ export class NodeContainers implements ContainerBackend {
   /** Connects or disconnects the node's own address. */
   setPower(isOn: boolean): void {
     if (isOn) {
-      this.endpointOf(this.deps.address);
+      this.getEndpoint(this.deps.address);
     } else {
       this.released(this.deps.address);
     }
@@ -109,11 +109,11 @@ export class NodeContainers implements ContainerBackend {
         ...Object.entries(image.variables ?? {}),
         ...envs.map(({ key, value }) => [key, value] as const),
       ]),
-      volumes: this.mountsOf(config),
+      volumes: this.buildMounts(config),
       files: { "/etc/hostname": `${hostname}\n`, "/etc/resolv.conf": resolvConf(sandbox) },
       dir: config.workingDir || "/",
       network: this.deps.network,
-      endpoint: this.endpointOf(address ?? this.deps.address),
+      endpoint: this.getEndpoint(address ?? this.deps.address),
       lookUp: (host) => this.lookUp(host, sandbox, address ?? this.deps.address),
       hasReadOnlyRoot: config.linux?.securityContext?.readonlyRootfs ?? false,
       memoryLimitBytes: normalizeLimit(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
@@ -152,7 +152,7 @@ export class NodeContainers implements ContainerBackend {
    * inner ones.
    * @throws RpcError if a source is missing
    */
-  private mountsOf({ mounts }: ContainerConfig): Map<string, Mount> {
+  private buildMounts({ mounts }: ContainerConfig): Map<string, Mount> {
     const sorted = mounts.toSorted((a, b) => a.containerPath.length - b.containerPath.length);
     return new Map(
       sorted.map(({ containerPath, hostPath, readonly }) => {
@@ -199,7 +199,7 @@ export class NodeContainers implements ContainerBackend {
     }
   }
 
-  private endpointOf(address: string): PodEndpoint {
+  private getEndpoint(address: string): PodEndpoint {
     const endpoint = this.endpoints.get(address) ?? {
       address,
       node: this.deps.node,

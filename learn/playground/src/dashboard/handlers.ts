@@ -31,7 +31,7 @@ export function routeHandlers(
   const { clock, cluster, faults, observation, spec } = playground;
   const { live, recording } = observation;
 
-  const nodeOf = (text: string) => {
+  const getNode = (text: string) => {
     const target = findTarget(cluster, live, text);
     const node = target.kind === "node" && cluster.node(target.name);
     if (!node) throw needsRealCluster("Stopping a single component");
@@ -49,8 +49,8 @@ export function routeHandlers(
     ...recordingRoutes({ clock, live, recording, save: noSave, cluster: () => spec.name }),
     ...commandRoutes(
       {
-        stop: async (target) => nodeOf(target).powerOff(),
-        start: async (target) => nodeOf(target).powerOn(),
+        stop: async (target) => getNode(target).powerOff(),
+        start: async (target) => getNode(target).powerOn(),
         faults,
         act: controlBackend(playground).act,
       },
@@ -96,7 +96,7 @@ function readLogLines({ simulator, cluster }: Playground, query: URLSearchParams
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
-  return simulator.linesOf(
+  return simulator.listLines(
     getLogName({ node, component }),
     Number(query.get("until") ?? Number.POSITIVE_INFINITY),
   );

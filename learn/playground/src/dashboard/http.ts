@@ -20,7 +20,7 @@ export function httpTransport(
 ): HttpTransport & Required<Connection> {
   const httpHandlers = new WeakMap<RunningServer, HttpHandler>();
 
-  const httpHandlerOf = (item: RunningServer): HttpHandler => {
+  const createHttpHandler = (item: RunningServer): HttpHandler => {
     const { clock, random, log } = item.process;
     const httpHandler =
       httpHandlers.get(item) ??
@@ -43,7 +43,7 @@ export function httpTransport(
         });
         item.process.enter(() => {
           // The handler only uses members that these fakes implement.
-          void httpHandlerOf(item).request(
+          void createHttpHandler(item).request(
             incoming as unknown as IncomingMessage, // a fake
             response as unknown as ServerResponse, // a fake
           );
@@ -68,7 +68,7 @@ export function httpTransport(
 
         item.process.enter(() => {
           // As above. Only the simulated kubelet client uses the socket itself.
-          void httpHandlerOf(item).upgrade(
+          void createHttpHandler(item).upgrade(
             incoming as unknown as IncomingMessage, // a fake
             socket as unknown as Duplex, // a fake
             Buffer.alloc(0),

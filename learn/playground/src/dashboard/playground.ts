@@ -101,7 +101,7 @@ export class Playground implements AnyCluster {
         simulator,
         failover,
         serving: (node, server) => this.serving(node, server),
-        restApiOf: (node) => {
+        getRestApi: (node) => {
           const transport = httpTransport(() => this.servers.get(node));
           return apiServerBridge((request) => transport.request({ ...request, timeoutMs: 0 }));
         },

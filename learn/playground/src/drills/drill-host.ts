@@ -50,7 +50,7 @@ export class DrillHost {
     const server = new DrillServer(this.environmentIn(language), send);
     server
       .run(signal)
-      .catch((error: unknown) => send({ problem: DrillError.messageOf(error, language) }));
+      .catch((error: unknown) => send({ problem: DrillError.formatMessage(error, language) }));
     return (command) => server.execute(command);
   }
 

@@ -52,6 +52,6 @@ export async function serveLabs(
     execute = (command) => server.execute(command);
     await server.run(closed.signal);
   } catch (error) {
-    send({ problem: LabError.messageOf(error, language) });
+    send({ problem: LabError.formatMessage(error, language) });
   }
 }

@@ -49,7 +49,7 @@ export interface ServiceRoutes {
    * Returns an endpoint as "IP:PORT", "none" if the Service has no endpoints, or undefined if the
    * address isn't a Service's.
    */
-  endpointOf(client: PodEndpoint, address: string, port: number): string | "none" | undefined;
+  findEndpoint(client: PodEndpoint, address: string, port: number): string | "none" | undefined;
   /** Whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
   allows(client: PodEndpoint, endpoint: string): boolean;
 }
@@ -123,7 +123,7 @@ export class PodNetwork {
     const isLoopback = address.startsWith("127.") || address === "localhost";
     const destination = isLoopback ? client.address : address;
     const endpoint =
-      this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
+      this.services.findEndpoint(client, destination, port) ?? `${destination}:${port}`;
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
 
@@ -190,7 +190,7 @@ export class PodNetwork {
   dial(client: PodEndpoint, address: string, port: number, events: ConnectionEvents): Connection {
     const destination = address.startsWith("127.") ? client.address : address;
     const endpoint =
-      this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
+      this.services.findEndpoint(client, destination, port) ?? `${destination}:${port}`;
     const url = this.servers.get(endpoint)?.server.grpc ?? `http://${endpoint}`;
     return this.components.dial(podsUrl(client.node), url, events, client.enter);
   }

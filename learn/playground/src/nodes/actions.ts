@@ -17,7 +17,7 @@ export interface ActionDeps {
   readonly cluster: BrowserCluster;
   readonly live: LiveTable;
   /** Returns the UID of a pod that the dashboard shows. */
-  readonly uidOf: (pod: Key<"pod">) => Promise<string | undefined>;
+  readonly findUid: (pod: Key<"pod">) => Promise<string | undefined>;
 }
 
 /**
@@ -99,11 +99,11 @@ function actOnNode(node: SimulatedNode, action: LifecycleAction): string {
 }
 
 async function actOnPod(
-  { cluster, live, uidOf }: ActionDeps,
+  { cluster, live, findUid }: ActionDeps,
   action: LifecycleAction,
   pod: Key<"pod">,
 ): Promise<string> {
-  const uid = await uidOf(pod);
+  const uid = await findUid(pod);
   const runtime = cluster.node(live.get(pod)?.node ?? "")?.runtime;
   const name = pod.slice("pod/".length);
   if (!uid || !runtime) {

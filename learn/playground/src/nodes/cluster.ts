@@ -113,7 +113,7 @@ export class SimulatedNode {
 export interface ClusterDeps {
   readonly simulator: LoggingSimulator;
   /** Returns the REST API of a node's API server. */
-  readonly restApiOf: (node: string) => Server;
+  readonly getRestApi: (node: string) => Server;
   /** Called when an API server starts. */
   readonly serving: (node: string, server: RunningServer) => void;
   /** A snapshot to resume from. */
@@ -152,7 +152,7 @@ export class BrowserCluster {
   private readonly saved: SavedNodes | undefined;
 
   constructor(
-    { simulator, serving, restApiOf, saved, failover }: ClusterDeps,
+    { simulator, serving, getRestApi, saved, failover }: ClusterDeps,
     { controlPlanes, workers }: ClusterSize = { controlPlanes: 3, workers: 3 },
   ) {
     this.simulator = simulator;
@@ -166,7 +166,7 @@ export class BrowserCluster {
     ];
     this.servers = facts
       .filter(({ role }) => role === "control-plane")
-      .map(({ name }) => this.urlOf("kube-apiserver", name));
+      .map(({ name }) => this.getUrl("kube-apiserver", name));
     const services = new ServiceNetwork(facts, this.servers);
     this.serviceNetwork = services;
     this.pods = new PodNetwork(this.network, services);
@@ -183,7 +183,7 @@ export class BrowserCluster {
     this.addEtcd(controlPlaneNodes);
     for (const [at, node] of controlPlaneNodes.entries()) this.addControlPlane(node, at, serving);
     for (const [at, node] of this.nodes.entries()) {
-      this.addKubelet(node, at, restApiOf(node.facts.name));
+      this.addKubelet(node, at, getRestApi(node.facts.name));
     }
   }
 
@@ -379,7 +379,7 @@ export class BrowserCluster {
     node.components.push(processComponent({ node: name, component }, process));
   }
 
-  private urlOf(component: string, node: string): string {
+  private getUrl(component: string, node: string): string {
     return `http://${component}-${node}:6444`;
   }
 }

@@ -119,9 +119,9 @@ const describeEffect = (hits: ReadonlySet<string>, verb: string): Effect => ({
 
 /** Partitions the network between nodes. */
 function partition(cluster: BrowserCluster, { flows }: NetworkFault): InjectedFault {
-  const urlsOf = (name: string) => requireNode(cluster, name).urls;
+  const listUrls = (name: string) => requireNode(cluster, name).urls;
   const pairs = flows.flatMap(({ from, to }) =>
-    urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)),
+    listUrls(from).flatMap((a) => listUrls(to).map((b) => [a, b] as const)),
   );
   const text = flows.map(({ from, to }) => `${from} to ${to}`).join(", ");
   return {

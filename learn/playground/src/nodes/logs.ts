@@ -24,7 +24,7 @@ export class LoggingSimulator extends Simulator {
   }
 
   /** Returns the last lines logged up to a given time. */
-  linesOf(who: string, until = Number.POSITIVE_INFINITY): LogLine[] {
+  listLines(who: string, until = Number.POSITIVE_INFINITY): LogLine[] {
     return (this.lines.get(who) ?? []).filter(({ at }) => at <= until).slice(-MAX_LINES);
   }
 }

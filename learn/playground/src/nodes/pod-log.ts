@@ -15,7 +15,9 @@ export function podLines(
   container: string,
 ): LogLine[] | undefined {
   for (const { runtime, containers } of nodes) {
-    const all = runtime.containersOf((pod) => pod.namespace === namespace && pod.name === name);
+    const all = runtime.listPodContainers(
+      (pod) => pod.namespace === namespace && pod.name === name,
+    );
     const newest = all.findLast((one) => container === "" || one.name === container);
     const log = newest && containers.find(newest.id)?.log;
     if (!log) continue;

@@ -135,7 +135,7 @@ function standIn(
       while (!isRunning()) await process.sleep(POLL_INTERVAL_MS);
 
       const log = (text: string) => process.errors.write(`${text}\n`);
-      for (const { at, text } of simulator.linesOf(logName)) if (at > loggedUntilMs) log(text);
+      for (const { at, text } of simulator.listLines(logName)) if (at > loggedUntilMs) log(text);
       process.onExit(simulator.follow(logName, log));
       process.onExit(() => {
         loggedUntilMs = process.system.clock.now();

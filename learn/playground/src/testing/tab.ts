@@ -14,12 +14,12 @@ export async function openTab(browser: BrowserName): Promise<Tab> {
   if (browser === "firefox") return launchFirefox();
   const chromium = await launchBrowser();
   const context = await chromium.newContext();
-  const tabOf = (page: Page): Tab => ({
+  const createTab = (page: Page): Tab => ({
     open: async (url) => void (await loadPage(page, url)),
-    another: async () => tabOf(await context.newPage()),
+    another: async () => createTab(await context.newPage()),
     prepare: async (script) => void (await context.addInitScript(script)),
     evaluate: async (expression) => String((await page.evaluate(expression)) ?? ""),
     close: () => chromium.close(),
   });
-  return tabOf(await context.newPage());
+  return createTab(await context.newPage());
 }

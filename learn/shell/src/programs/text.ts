@@ -180,10 +180,10 @@ const grep: Program = {
 
     const isFixed = given.has("F") || process.words[0] === "fgrep";
     const isExtended = given.has("E") || process.words[0] === "egrep";
-    const sourceOf = (text: string) =>
+    const getSource = (text: string) =>
       parsePattern(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
     // Each line is a pattern of its own.
-    const inner = first.split("\n").map(sourceOf).join("|");
+    const inner = first.split("\n").map(getSource).join("|");
     const source = given.has("w")
       ? `\\b(?:${inner})\\b`
       : given.has("x")

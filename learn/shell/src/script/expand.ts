@@ -12,7 +12,7 @@ export interface Values {
   /** The parameters "$@". */
   readonly args: readonly string[];
   /** Runs $(…) and returns its output. */
-  outputOf(script: Script): Promise<string>;
+  captureOutput(script: Script): Promise<string>;
   readonly files: FileTree;
   readonly dir: string;
   readonly options: ReadonlySet<Option>;
@@ -93,7 +93,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   const value = (text: string): Piece[] => [{ text, quoted, splits: !quoted }];
   if (part.kind === "text") return [{ text: part.text, quoted, splits: false }];
   if (part.kind === "output") {
-    return value((await values.outputOf(part.script)).replace(/\n+$/, ""));
+    return value((await values.captureOutput(part.script)).replace(/\n+$/, ""));
   }
   if (part.kind === "sum") {
     return value(String(compute(await expandOne(part.text, values), (name) => values.get(name))));

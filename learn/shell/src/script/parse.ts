@@ -186,7 +186,7 @@ class Parser {
       };
     }
     if (this.takeWord("for")) return this.forLoop();
-    if (this.takeWord("case")) return this.caseOf();
+    if (this.takeWord("case")) return this.parseCase();
 
     const definition = reader.match(FUNCTION);
     if (definition) {
@@ -237,7 +237,7 @@ class Parser {
     return { kind: "for", name, words, body: this.bodyUntil("done"), redirects: [] };
   }
 
-  private caseOf(): Command {
+  private parseCase(): Command {
     const [word = []] = this.words(1);
     this.expect("in");
     const cases = [];

@@ -131,7 +131,7 @@ export class Shell implements Session, Values {
     if (this.options.has("allexport")) this.exported.add(name);
   }
 
-  async outputOf(script: Script): Promise<string> {
+  async captureOutput(script: Script): Promise<string> {
     let text = "";
     const output: Output = { write: (more) => void (text += more) };
     this.substitutionStatus = await this.fork({ ...this.streams, output }, (shell, streams) =>

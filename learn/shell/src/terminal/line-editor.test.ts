@@ -26,15 +26,15 @@ test("a line that wraps is edited in place", () => {
     (text) => (shown += text),
     () => 5,
   );
-  const echoOf = (keys: string) => {
+  const captureEcho = (keys: string) => {
     shown = "";
     for (const key of splitKeys(keys)) editor.take(key);
     return shown;
   };
   editor.begin("$ ");
-  assert.equal(echoOf("abc"), "abc\r\n");
-  assert.equal(echoOf("d"), "d");
-  assert.equal(echoOf("\x01"), "\x1b[1A\x1b[1C");
-  assert.equal(echoOf("\x1b[3~"), "bcd\r\n\x1b[J\x1b[1A\x1b[2C");
-  assert.equal(echoOf("\r"), "\x1b[1B\x1b[2D\r\n");
+  assert.equal(captureEcho("abc"), "abc\r\n");
+  assert.equal(captureEcho("d"), "d");
+  assert.equal(captureEcho("\x01"), "\x1b[1A\x1b[1C");
+  assert.equal(captureEcho("\x1b[3~"), "bcd\r\n\x1b[J\x1b[1A\x1b[2C");
+  assert.equal(captureEcho("\r"), "\x1b[1B\x1b[2D\r\n");
 });

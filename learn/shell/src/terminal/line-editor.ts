@@ -77,7 +77,7 @@ export class LineEditor {
       let same = 0;
       while (same < line.length && line[same] === this.line[same]) same++;
       // A terminal leaves the cursor in the last column until another character follows.
-      const wrap = line.length > same && this.positionOf(line.length).column === 0 ? "\r\n" : "";
+      const wrap = line.length > same && this.getPosition(line.length).column === 0 ? "\r\n" : "";
       const erase = same < this.line.length ? "\x1b[J" : "";
       text =
         this.move(this.at, same) + line.slice(same) + wrap + erase + this.move(line.length, at);
@@ -87,15 +87,15 @@ export class LineEditor {
     if (text !== "") this.show(text);
   }
 
-  private positionOf(index: number): { row: number; column: number } {
+  private getPosition(index: number): { row: number; column: number } {
     const offset = this.prompt.length + index;
     return { row: Math.floor(offset / this.columns()), column: offset % this.columns() };
   }
 
   /** Returns the escape sequences that move the cursor between two indexes of the line. */
   private move(fromIndex: number, toIndex: number): string {
-    const from = this.positionOf(fromIndex);
-    const to = this.positionOf(toIndex);
+    const from = this.getPosition(fromIndex);
+    const to = this.getPosition(toIndex);
     const step = (by: number, forward: string, back: string) =>
       by === 0 ? "" : `\x1b[${Math.abs(by)}${by > 0 ? forward : back}`;
     return step(to.row - from.row, "B", "A") + step(to.column - from.column, "C", "D");

@@ -100,12 +100,14 @@ class Check {
 }
 
 function listMapItemError(
-  { keys, defaultOf }: Shape & { kind: "list-map" },
+  { keys, findDefault }: Shape & { kind: "list-map" },
   item: unknown,
 ): string | undefined {
   if (item === null) return "associative list with keys may not have a null element";
   if (!isObject(item)) return "associative list with keys may not have non-map elements";
-  if (keys.some((key) => item[key] !== undefined || defaultOf(key) !== undefined)) return undefined;
+  if (keys.some((key) => item[key] !== undefined || findDefault(key) !== undefined)) {
+    return undefined;
+  }
   const names = `[${keys.map((key) => JSON.stringify(key)).join(" ")}]`;
   return `associative list with keys has an element that omits all key fields ${names} (and doesn't have default values for any key fields)`;
 }

@@ -38,13 +38,13 @@ test("among items with duplicate keys the first is updated and the rest removed;
     name: "c",
     env: [{ name: "A", value: "1" }, { name: "B" }, { name: "A", value: "2" }],
   };
-  const envOf = (configuration: object) =>
+  const mergeEnv = (configuration: object) =>
     merge({ containers: [duplicated] }, configuration).spec.containers[0].env;
   assert.deepEqual(
-    envOf({ spec: { containers: [{ name: "c", env: [{ name: "A", value: "3" }] }] } }),
+    mergeEnv({ spec: { containers: [{ name: "c", env: [{ name: "A", value: "3" }] }] } }),
     [{ name: "A", value: "3" }, { name: "B" }],
   );
-  assert.equal(envOf({ spec: { hostname: "h" } }).length, 3);
+  assert.equal(mergeEnv({ spec: { hostname: "h" } }).length, 3);
 });
 
 test("false, 0 and empty values replace other values", () => {

@@ -13,7 +13,7 @@ import {
   type StructType,
 } from "../schema/schema.ts";
 import type { ScalarShape, Shape } from "../schema/shape.ts";
-import { unsetNulls as nullsOf, unsetValue } from "../schema/unset.ts";
+import { unsetNulls as listUnsetNulls, unsetValue } from "../schema/unset.ts";
 import { isEmptySet } from "./field-set.ts";
 
 const SCALARS: Partial<Record<Scalar, ScalarShape>> = {
@@ -56,7 +56,7 @@ function makeShape(field: Field): Shape {
         kind: "list-map",
         item,
         keys: field.listMapKeys,
-        defaultOf: (key) => keyDefault(type.fields.get(key)),
+        findDefault: (key) => keyDefault(type.fields.get(key)),
       };
     default:
       return item.kind === "struct" && field.structType
@@ -144,7 +144,7 @@ export function getMember(shape: Shape, value: unknown, name: string): unknown {
 
 /** Returns the names of the fields that Go serializes as null when unset. */
 export const unsetNulls = (shape: Shape): readonly string[] =>
-  shape.kind === "struct" ? nullsOf(shape.type) : [];
+  shape.kind === "struct" ? listUnsetNulls(shape.type) : [];
 
 /**
  * Returns whether a list or object is empty. Apply then treats it as a leaf, so that it can have an
@@ -164,7 +164,7 @@ export function itemElement(shape: Shape, item: unknown): string {
   if (shape.kind !== "list-map") return `v:${JSON.stringify(item)}`;
   const keys: Record<string, unknown> = {};
   for (const key of [...shape.keys].sort()) {
-    const value = isObject(item) && item[key] !== undefined ? item[key] : shape.defaultOf(key);
+    const value = isObject(item) && item[key] !== undefined ? item[key] : shape.findDefault(key);
     if (value !== undefined) keys[key] = value;
   }
   return `k:${JSON.stringify(keys)}`;

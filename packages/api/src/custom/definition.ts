@@ -269,13 +269,13 @@ function duplicateItems(
   obj: KubeObject,
   old: KubeObject | undefined,
 ): readonly FieldError[] {
-  const errorsOf = (object: KubeObject) => {
+  const collectErrors = (object: KubeObject) => {
     const errors = new FieldErrors();
     validateLists(schema, object, "", errors);
     return errors.list;
   };
-  const found = errorsOf(obj);
-  return found.length === 0 || (old && errorsOf(old).length > 0) ? [] : found;
+  const found = collectErrors(obj);
+  return found.length === 0 || (old && collectErrors(old).length > 0) ? [] : found;
 }
 
 /**

@@ -28,14 +28,14 @@ export function memberSchema(
 export function oldItems(list: JsonSchema, old: unknown): (item: unknown) => unknown {
   if (list["x-kubernetes-list-type"] !== "map" || !Array.isArray(old)) return () => undefined;
   const keys: string[] = list["x-kubernetes-list-map-keys"] ?? [];
-  const keyOf = (item: unknown) => JSON.stringify(keys.map((key) => getOwn(item, key)));
+  const getKey = (item: unknown) => JSON.stringify(keys.map((key) => getOwn(item, key)));
   const byKey = new Map(
     old
       .filter(isObject)
       .reverse()
-      .map((item) => [keyOf(item), item]),
+      .map((item) => [getKey(item), item]),
   );
-  return (item) => (isObject(item) ? byKey.get(keyOf(item)) : undefined);
+  return (item) => (isObject(item) ? byKey.get(getKey(item)) : undefined);
 }
 
 /**

@@ -52,7 +52,7 @@ function listShape({ items, listType, mapKeys }: Structural): Shape {
     kind: "list-map",
     item,
     keys: mapKeys,
-    defaultOf: (key) => items.properties.get(key)?.defaultValue,
+    findDefault: (key) => items.properties.get(key)?.defaultValue,
   };
 }
 

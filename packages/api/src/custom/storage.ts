@@ -27,7 +27,7 @@ export type SchemaOf = (apiVersion: string | undefined) => Structural | undefine
 export function createStorageView(
   { spec }: CustomResourceDefinition,
   version: string,
-  schemaOf: SchemaOf,
+  getSchema: SchemaOf,
   webhook: Convert | undefined,
 ): StorageView {
   const stored = spec.versions.find(({ storage }) => storage)!.name;
@@ -37,13 +37,13 @@ export function createStorageView(
   /** Changes the object in place. */
   const prunedAs = (obj: KubeObject, targetVersion: string): KubeObject => {
     obj.apiVersion = targetVersion;
-    pruneObject(schemaOf(targetVersion)!, obj);
+    pruneObject(getSchema(targetVersion)!, obj);
     return obj;
   };
 
   const refresh = (obj: KubeObject): KubeObject => {
     const copy = cloneJson(obj);
-    const schema = schemaOf(obj.apiVersion);
+    const schema = getSchema(obj.apiVersion);
     if (!schema) return copy;
     pruneObject(schema, copy);
     defaultObject(schema, copy);

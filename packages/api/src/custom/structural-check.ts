@@ -77,8 +77,8 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
   const found = new FieldErrors();
   definitions(schema, "root", path, found);
   hasDefinitions(schema, schema, path, path, found);
-  const textOf = (error: { field: string; message: string }) => `${error.field}: ${error.message}`;
-  errors.append(found.list.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1)));
+  const getText = (error: { field: string; message: string }) => `${error.field}: ${error.message}`;
+  errors.append(found.list.sort((a, b) => (getText(a) < getText(b) ? -1 : 1)));
 }
 
 /** Checks a schema that defines fields, and those of its fields and items. */
@@ -285,9 +285,9 @@ function isDefined(
 ): void {
   if (schema === undefined) return errors.required(path, `because it is defined in ${at}`);
   hasDefinitions(subschema, schema, path, at, errors);
-  const itemsOf = ({ items }: JsonSchema) => (isObject(items) ? items : undefined);
-  const items = itemsOf(subschema);
-  if (items) isDefined(items, itemsOf(schema), `${path}.items`, `${at}.items`, errors);
+  const findItems = ({ items }: JsonSchema) => (isObject(items) ? items : undefined);
+  const items = findItems(subschema);
+  if (items) isDefined(items, findItems(schema), `${path}.items`, `${at}.items`, errors);
   for (const [name, property] of Object.entries(
     (subschema["properties"] ?? {}) as Record<string, JsonSchema>,
   )) {

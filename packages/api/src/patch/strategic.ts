@@ -284,9 +284,9 @@ function inOrder(
     .map(({ item }) => item);
   const others = ranked.filter(({ rank }) => rank < 0).map(({ item }) => item);
   if (others.length === 0) return ordered;
-  const liveIndexOf = createIndexFinder(live, mergeKey);
-  const otherIndexes = others.map(liveIndexOf);
-  const orderedIndexes = ordered.map(liveIndexOf);
+  const findLiveIndex = createIndexFinder(live, mergeKey);
+  const otherIndexes = others.map(findLiveIndex);
+  const orderedIndexes = ordered.map(findLiveIndex);
   const result: unknown[] = [];
   let nextOrdered = 0;
   let nextOther = 0;

@@ -72,11 +72,11 @@ export function extendedUsage(claim: ResourceClaim, objects: DeviceObjects): Res
  * or until then its oldest.
  */
 export function podOfExtendedClaim(claim: ResourceClaim, objects: DeviceObjects): Pod | undefined {
-  const ownerOf = (one: ResourceClaim) =>
+  const findOwner = (one: ResourceClaim) =>
     one.metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true"
       ? getControllerRef(one)
       : undefined;
-  const owner = ownerOf(claim);
+  const owner = findOwner(claim);
   const pod = owner?.kind === "Pod" ? objects.pod(owner.name) : undefined;
   if (!pod || pod.metadata.uid !== owner?.uid) return undefined;
   const named = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
@@ -84,7 +84,7 @@ export function podOfExtendedClaim(claim: ResourceClaim, objects: DeviceObjects)
   const order = ({ metadata }: ResourceClaim) => `${metadata.creationTimestamp} ${metadata.name}`;
   return objects
     .claims()
-    .some((other) => ownerOf(other)?.uid === owner?.uid && order(other) < order(claim))
+    .some((other) => findOwner(other)?.uid === owner?.uid && order(other) < order(claim))
     ? undefined
     : pod;
 }

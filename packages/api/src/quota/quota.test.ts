@@ -241,7 +241,7 @@ test("devices requested as an extended resource are counted once, and a forged s
   const GPU = "example.com/gpu";
   const pod = { metadata: { name: "p", uid: "1" }, spec: containers([{ [GPU]: "2" }]) } as Pod;
 
-  const claimOf = (name: string) => ({
+  const createClaim = (name: string) => ({
     metadata: {
       name,
       annotations: { "resource.kubernetes.io/extended-resource-claim": "true" },
@@ -249,7 +249,7 @@ test("devices requested as an extended resource are counted once, and a forged s
     },
     spec: { devices: { requests: [{ name: "r", exactly: gpus(2) }] } },
   });
-  const claims = [claimOf("a"), claimOf("b")];
+  const claims = [createClaim("a"), createClaim("b")];
   const devices = {
     deviceClass: () => ({ metadata: {}, spec: { extendedResourceName: GPU } }),
     pod: () => pod,

@@ -84,7 +84,7 @@ export class VolumeCatalog {
   }
 
   /** Returns the node for which the claim's volume is being created. */
-  nodeOf(claim: PersistentVolumeClaim): string | undefined {
+  findSelectedNode(claim: PersistentVolumeClaim): string | undefined {
     return claim.metadata.annotations?.[SELECTED_NODE];
   }
 

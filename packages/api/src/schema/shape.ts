@@ -28,4 +28,4 @@ export type Shape =
   | { kind: "map"; item: Shape; atomic: boolean }
   | { kind: "list"; item: Shape }
   | { kind: "set"; item: Shape }
-  | { kind: "list-map"; item: Shape; keys: readonly string[]; defaultOf(key: string): unknown };
+  | { kind: "list-map"; item: Shape; keys: readonly string[]; findDefault(key: string): unknown };

@@ -97,7 +97,7 @@ export class Estimator {
     }
   }
 
-  typeOf(node: Node): CelType {
+  getType(node: Node): CelType {
     return this.checked.types.get(node)!;
   }
 
@@ -144,7 +144,7 @@ export class Estimator {
    * have the size 1, and others an unknown one.
    */
   newValue(node: Node, cost: number, size?: Size, entries?: Estimate["entries"]): Estimate {
-    const type = this.typeOf(node);
+    const type = this.getType(node);
     return {
       cost,
       size: size ?? (isScalar(type) ? ONE : UNKNOWN),
@@ -165,7 +165,7 @@ export class Estimator {
     known?: Size,
     entries?: Estimate["entries"],
   ): Estimate {
-    const type = this.typeOf(node);
+    const type = this.getType(node);
     const size = getVariableSize({ declared, type, size: known, entries });
     return { cost, size, type, declared, entries };
   }

@@ -54,7 +54,7 @@ export function partition<S, I, O>(
   operations: readonly Operation<I, O>[],
 ): Map<string, Operation<I, O>[]> {
   const parent = new Map<string, string>();
-  const rootOf = (key: string): string => {
+  const findRoot = (key: string): string => {
     let root = key;
     for (let up = parent.get(root); up !== undefined && up !== root; up = parent.get(root)) {
       root = up;
@@ -64,12 +64,12 @@ export function partition<S, I, O>(
   };
   for (const { input } of operations) {
     const keys = model.keys(input);
-    const root = rootOf(keys[0] ?? "");
-    for (const other of keys.slice(1)) parent.set(rootOf(other), root);
+    const root = findRoot(keys[0] ?? "");
+    for (const other of keys.slice(1)) parent.set(findRoot(other), root);
   }
   const groups = new Map<string, Operation<I, O>[]>();
   for (const operation of operations) {
-    const root = rootOf(model.keys(operation.input)[0] ?? "");
+    const root = findRoot(model.keys(operation.input)[0] ?? "");
     const group = groups.get(root);
     if (group) {
       group.push(operation);

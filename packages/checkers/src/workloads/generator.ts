@@ -35,7 +35,7 @@ export class OperationGenerator {
 
   next(): Invocation {
     const value = ++this.count;
-    const key = this.keyOf(value);
+    const key = this.getKey(value);
     const f = randomItem(this.random, this.choices);
     if (f === "read" || f === "dequeue") return { f, key, value: null };
     if (f === "increment") return { f, key, value: 1 };
@@ -59,7 +59,7 @@ export class OperationGenerator {
    * null.
    */
   finalOperations(): Invocation[] {
-    const keys = new Set(Array.from({ length: this.count }, (_, i) => this.keyOf(i + 1)));
+    const keys = new Set(Array.from({ length: this.count }, (_, i) => this.getKey(i + 1)));
     return [...keys].map((key) => ({
       f: this.model === "queue" ? "dequeue" : "read",
       key,
@@ -68,7 +68,7 @@ export class OperationGenerator {
     }));
   }
 
-  private keyOf(operation: number): string {
+  private getKey(operation: number): string {
     return this.model === "register"
       ? `${this.prefix}-${Math.ceil(operation / OPERATIONS_PER_REGISTER)}`
       : this.prefix;

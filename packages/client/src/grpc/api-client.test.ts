@@ -170,10 +170,10 @@ test("metrics report each attempt as the equivalent REST request, and each call'
   });
 
   const seen: string[] = [];
-  const nameOf = (host: string) => (host === live.address ? "live" : "dead");
+  const getName = (host: string) => (host === live.address ? "live" : "dead");
   const client = connect(t, [dead.address, live.address], {
-    attempted: (method, host, code) => seen.push(`${method} ${nameOf(host)} ${code}`),
-    finished: (method, host) => seen.push(`${method} ${nameOf(host)} finished`),
+    attempted: (method, host, code) => seen.push(`${method} ${getName(host)} ${code}`),
+    finished: (method, host) => seen.push(`${method} ${getName(host)} finished`),
   });
 
   await client.create(Pods, { metadata: { name: "a", namespace: "default" } } as Pod);

@@ -37,7 +37,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
    * Returns the conditions of a backend. Each handler has a condition such as
    * ProcessLimitsEnforced. The default handler's is also reported as LimitsEnforced.
    */
-  const conditionsOf = async (backend: Backend) => {
+  const readConditions = async (backend: Backend) => {
     const conditions = await backend.conditions();
     const limits =
       backend === main ? conditions.filter(({ type }) => type.endsWith("LimitsEnforced")) : [];
@@ -71,7 +71,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
         features: handlerFeatures,
       })),
     ],
-    conditions: async () => mergeConditions(await each(conditionsOf)),
+    conditions: async () => mergeConditions(await each(readConditions)),
     ownsSandbox: async (id) => (await ofSandbox(id)).ownsSandbox(id),
     ownsContainer: async (id) => (await ofContainer(id)).ownsContainer(id),
 

@@ -76,13 +76,17 @@ test("an image comes from the named handler, otherwise from the default one, unl
     [fake("docker", ["web", "both"]), fake("process", ["etcd", "both", "pulled"])],
     "docker",
   );
-  const idOf = async (image: string, handler: string) =>
+  const findImageId = async (image: string, handler: string) =>
     (await runtime.imageStatus(image, handler))?.id;
-  assert.equal(await idOf("both", ""), "docker");
-  assert.equal(await idOf("pulled", ""), undefined, "the default handler must pull it itself");
-  assert.equal(await idOf("both", "process"), "process");
-  assert.equal(await idOf("etcd", ""), "process");
-  assert.equal(await idOf("etcd", "docker"), undefined);
+  assert.equal(await findImageId("both", ""), "docker");
+  assert.equal(
+    await findImageId("pulled", ""),
+    undefined,
+    "the default handler must pull it itself",
+  );
+  assert.equal(await findImageId("both", "process"), "process");
+  assert.equal(await findImageId("etcd", ""), "process");
+  assert.equal(await findImageId("etcd", "docker"), undefined);
   const { signal } = new AbortController();
   assert.equal(await runtime.pullImage("etcd", undefined, "", signal), "process");
   assert.equal(await runtime.pullImage("new", undefined, "", signal), "docker");

@@ -77,9 +77,9 @@ function compareLists(
   const { patchMergeKey } = field;
   if (patchMergeKey === undefined) return compareScalars(patch, key, [last, modified, live]);
 
-  const idOf = (item: unknown) => (isObject(item) ? item[patchMergeKey] : undefined);
+  const getId = (item: unknown) => (isObject(item) ? item[patchMergeKey] : undefined);
   const withSameKey = (list: readonly unknown[], item: unknown) =>
-    list.filter((other) => jsonEqual(idOf(other), idOf(item))) as Obj[];
+    list.filter((other) => jsonEqual(getId(other), getId(item))) as Obj[];
 
   const changed: Obj[] = [];
   for (const [at, item] of (modified as Obj[]).entries()) {
@@ -92,19 +92,19 @@ function compareLists(
       continue;
     }
     const inner = compareObjects(field, [withSameKey(last, item)[occurrence] ?? {}, item, known]);
-    if (Object.keys(inner).length > 0) changed.push({ ...inner, [patchMergeKey]: idOf(item) });
+    if (Object.keys(inner).length > 0) changed.push({ ...inner, [patchMergeKey]: getId(item) });
   }
   const removed = last
     .filter((item) => withSameKey(modified, item).length === 0)
-    .map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
+    .map((item) => ({ $patch: "delete", [patchMergeKey]: getId(item) }));
   const items = [...changed, ...removed];
 
   const sameOrder =
     modified.length === live.length &&
-    modified.every((item, at) => jsonEqual(idOf(item), idOf(live[at])));
+    modified.every((item, at) => jsonEqual(getId(item), getId(live[at])));
   if (items.length > 0) patch[key] = items;
   if ((items.length > 0 || !sameOrder) && live.length > 0) {
-    patch[`$setElementOrder/${key}`] = modified.map((item) => ({ [patchMergeKey]: idOf(item) }));
+    patch[`$setElementOrder/${key}`] = modified.map((item) => ({ [patchMergeKey]: getId(item) }));
   }
 }
 

@@ -185,10 +185,10 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
   const { flags, server, env, namespace } = call;
   const requested = await buildPodQuery(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
-  const phaseOf = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
+  const findPhase = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
 
   const started = await until(call, requested, flags["pod-running-timeout"], (object) => {
-    const phase = phaseOf(object);
+    const phase = findPhase(object);
     return phase === "Running" || phase === "Succeeded" || phase === "Failed" ? phase : undefined;
   });
   if (!started) throw new CommandError("timed out waiting for the condition");
@@ -207,7 +207,7 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;
 
   const terminated = await until(call, requested, flags["pod-running-timeout"], (object) => {
-    const phase = phaseOf(object);
+    const phase = findPhase(object);
     return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never")
       ? (object as Pod)
       : undefined;

@@ -57,10 +57,10 @@ function basics(
   if (status) out.line(2, "Container ID:", status.containerID);
   out.line(2, "Image:", image);
   if (status) out.line(2, "Image ID:", status.imageID);
-  const listed = (numberOf: (port: (typeof ports)[number]) => number) =>
+  const listed = (getNumber: (port: (typeof ports)[number]) => number) =>
     ports
       .map(
-        (port) => `${numberOf(port)}/${port.protocol ?? ""}${port.name ? ` (${port.name})` : ""}`,
+        (port) => `${getNumber(port)}/${port.protocol ?? ""}${port.name ? ` (${port.name})` : ""}`,
       )
       .join(", ");
   const plural = ports.length > 1 ? "s" : "";

@@ -115,9 +115,9 @@ function conditions(
 
 function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList): void {
   const utilization = (name: string, quantity: string | undefined): string => {
-    const amountOf = name === "cpu" ? quantityMilliValue : quantityValue;
-    const all = amountOf(allocatable[name]);
-    return `${quantity ?? "0"} (${all === 0 ? 0 : Math.trunc((amountOf(quantity) / all) * 100)}%)`;
+    const parseAmount = name === "cpu" ? quantityMilliValue : quantityValue;
+    const all = parseAmount(allocatable[name]);
+    return `${quantity ?? "0"} (${all === 0 ? 0 : Math.trunc((parseAmount(quantity) / all) * 100)}%)`;
   };
 
   out.line(0, "Non-terminated Pods:", `(${pods.length} in total)`);

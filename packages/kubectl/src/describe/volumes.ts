@@ -83,9 +83,9 @@ export function describeSource(
   const [kind, source] =
     Object.entries(sources).find(([name]) => name === "projected" || SOURCES[name]) ?? [];
   if (kind === "projected") return projected(out, source);
-  const rowsOf = kind && SOURCES[kind];
-  if (!rowsOf) return out.line(1, "<unknown>");
-  const [type, ...rows] = rowsOf(source);
+  const buildRows = kind && SOURCES[kind];
+  if (!buildRows) return out.line(1, "<unknown>");
+  const [type, ...rows] = buildRows(source);
   out.line(2, "Type:", type);
   for (const [title, value] of rows) out.line(2, `${title}:`, goText(value));
   if (kind !== "csi") return;

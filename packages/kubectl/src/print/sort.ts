@@ -10,10 +10,10 @@ import { compareValues, findAll, relaxedPath, relaxedTemplate } from "./json-pat
 export function sortObjects<T>(
   items: readonly T[],
   path: string,
-  objectOf: (item: T) => unknown,
+  getObject: (item: T) => unknown,
 ): T[] {
   const template = relaxedTemplate(path);
-  const keyed = items.map((item) => ({ item, value: findAll(template, objectOf(item))[0]?.[0] }));
+  const keyed = items.map((item) => ({ item, value: findAll(template, getObject(item))[0]?.[0] }));
   if (items.length > 0 && keyed.every(({ value }) => value === undefined)) {
     throw fieldNotFound(path);
   }

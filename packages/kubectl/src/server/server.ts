@@ -1,7 +1,7 @@
 import { ApiError, apiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import type { HttpResponse } from "@flotilla/client/rest/http-transport.ts";
-import { query as queryOf } from "@flotilla/client/rest/paths.ts";
+import { query as formatQuery } from "@flotilla/client/rest/paths.ts";
 import type { Connection, LocalRequest } from "../environment.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Headers } from "./settings.ts";
@@ -83,7 +83,7 @@ export class Server {
     const response = await this.withConnectionErrors(() =>
       this.connection.request({
         method,
-        path: path + queryOf(query),
+        path: path + formatQuery(query),
         headers: {
           accept: accept ?? "application/json",
           ...(bytes ? { "content-type": contentType ?? "application/json" } : {}),
@@ -123,7 +123,7 @@ export class Server {
     const { connection, options } = this;
     return this.withConnectionErrors(async () => {
       if (!connection.upgrade) throw new Error("this terminal has no streams to containers");
-      const more = queryOf(query);
+      const more = formatQuery(query);
       return connection.upgrade(
         path + (path.includes("?") ? more.replace("?", "&") : more),
         { ...options.headers },

@@ -199,7 +199,7 @@ export class Channel {
     const { connection } = this.connected();
     const { timeoutMs, signal } = options;
 
-    const cached = this.headOf(method.path, options);
+    const cached = this.buildHead(method.path, options);
     const extra =
       traceparent === undefined ? options.metadata : { ...options.metadata, traceparent };
     const head = extra ? { path: cached.path, metadata: { ...cached.metadata, ...extra } } : cached;
@@ -237,7 +237,7 @@ export class Channel {
   }
 
   /** Callers use few different timeouts, so heads are cached, and with them their encoding. */
-  private headOf(path: string, options: CallOptions): CallHead {
+  private buildHead(path: string, options: CallOptions): CallHead {
     const { timeoutMs, authorization = "", userAgent = this.options.userAgent } = options;
     const timeout =
       timeoutMs === undefined || timeoutMs > MAX_SENT_TIMEOUT_MS ? "" : `${Math.ceil(timeoutMs)}m`;

@@ -11,7 +11,7 @@ export interface CallOwner {
   /** Called for everything that arrives from the server. */
   onActivity(): void;
   /** Converts a status other than OK. */
-  errorOf(status: grpc.StatusObject): RpcError;
+  toRpcError(status: grpc.StatusObject): RpcError;
   onClose(): void;
 }
 
@@ -126,7 +126,7 @@ export class GrpcJsCall implements OpenStream {
     // The status event repeats the error.
     stream.on("error", () => {});
     stream.on("status", (status: grpc.StatusObject) => {
-      if (status.code !== Code.OK) error = this.owner.errorOf(status);
+      if (status.code !== Code.OK) error = this.owner.toRpcError(status);
     });
     // The status may overtake messages that wait in a paused stream, but this event follows both.
     stream.on("end", () => this.end(error));

@@ -88,7 +88,7 @@ class GrpcJsConnection implements Connection {
   call(head: CallHead, events: CallEvents): OpenStream {
     const call: GrpcJsCall = new GrpcJsCall(head, events, {
       onActivity: () => void this.activityCount++,
-      errorOf: (status) => this.errorOf(status),
+      toRpcError: (status) => this.toRpcError(status),
       onClose: () => {
         this.calls.delete(call);
         if (this.shutdownReason && this.calls.size === 0) this.close(this.shutdownReason);
@@ -158,7 +158,7 @@ class GrpcJsConnection implements Connection {
       if (this.calls.size === 0) this.close();
       return;
     }
-    // grpc-js reports the reason only to calls. This one fails without being sent, and `errorOf`
+    // grpc-js reports the reason only to calls. This one fails without being sent, and `toRpcError`
     // closes the connection.
     if (state === TRANSIENT_FAILURE) return this.ping(() => {});
     channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () =>
@@ -169,7 +169,7 @@ class GrpcJsConnection implements Connection {
     this.events.onReady?.();
   }
 
-  private errorOf({ code, details, metadata }: grpc.StatusObject): RpcError {
+  private toRpcError({ code, details, metadata }: grpc.StatusObject): RpcError {
     if (!this.established && code === Code.UNAVAILABLE) {
       const cause = parseConnectError(details, this.target);
       this.close(cause);

@@ -167,7 +167,7 @@ function aggregatedResources(
   version: string,
   resources: readonly LegacyResource[],
 ): Json[] {
-  const kindOf = (resource: LegacyResource) => ({
+  const getKind = (resource: LegacyResource) => ({
     group: resource.group ?? group,
     version: resource.version ?? version,
     kind: resource.kind,
@@ -180,13 +180,13 @@ function aggregatedResources(
         .filter(({ name }) => name.startsWith(`${resource.name}/`))
         .map((sub) => ({
           subresource: sub.name.slice(resource.name.length + 1),
-          responseKind: kindOf(sub),
+          responseKind: getKind(sub),
           verbs: sub.verbs,
         }));
 
       return {
         resource: resource.name,
-        responseKind: kindOf(resource),
+        responseKind: getKind(resource),
         scope: resource.namespaced ? "Namespaced" : "Cluster",
         singularResource: resource.singularName ?? "",
         verbs: resource.verbs,

@@ -9,7 +9,7 @@ const base64 = (text: string) => Buffer.from(text).toString("base64");
 test("a bootstrap token is only accepted if all fields of its Secret are valid", async () => {
   const clock = new FakeClock();
 
-  const tokenOf = (more: Record<string, string>) => {
+  const buildToken = (more: Record<string, string>) => {
     const fields = {
       "token-id": "abcdef",
       "token-secret": "0123456789abcdef",
@@ -28,24 +28,24 @@ test("a bootstrap token is only accepted if all fields of its Secret are valid",
     return bootstrapTokenAuthenticator(store, clock)("abcdef.0123456789abcdef");
   };
 
-  assert.deepEqual(await tokenOf({}), {
+  assert.deepEqual(await buildToken({}), {
     name: "system:bootstrap:abcdef",
     groups: ["system:bootstrappers"],
   });
   const groups = "system:bootstrappers:kubeadm:default-node-token";
-  assert.deepEqual((await tokenOf({ "auth-extra-groups": groups }))!.groups, [
+  assert.deepEqual((await buildToken({ "auth-extra-groups": groups }))!.groups, [
     "system:bootstrappers",
     groups,
   ]);
 
-  assert.equal(await tokenOf({ "auth-extra-groups": `${groups},system:masters` }), undefined);
-  assert.equal(await tokenOf({ "token-secret": "ä".repeat(16) }), undefined);
-  assert.equal(await tokenOf({ expiration: "2024-12-31T00:00:00Z" }), undefined);
-  assert.equal(await tokenOf({ expiration: "soon" }), undefined);
+  assert.equal(await buildToken({ "auth-extra-groups": `${groups},system:masters` }), undefined);
+  assert.equal(await buildToken({ "token-secret": "ä".repeat(16) }), undefined);
+  assert.equal(await buildToken({ expiration: "2024-12-31T00:00:00Z" }), undefined);
+  assert.equal(await buildToken({ expiration: "soon" }), undefined);
   assert.equal(
-    await tokenOf({ expiration: "2999-01-01" }),
+    await buildToken({ expiration: "2999-01-01" }),
     undefined,
     "a date without a time is no valid expiration",
   );
-  assert.ok(await tokenOf({ expiration: "2999-01-01T00:00:00+01:00" }));
+  assert.ok(await buildToken({ expiration: "2999-01-01T00:00:00+01:00" }));
 });

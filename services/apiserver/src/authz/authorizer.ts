@@ -38,7 +38,7 @@ export interface Authorizer {
    */
   rulesFor(user: User, namespace: string): PolicyRule[];
   /** Returns the errors that may make the result of `rulesFor` incomplete. */
-  problemsOf?(user: User, namespace: string): string[];
+  listProblems?(user: User, namespace: string): string[];
 }
 
 export const NO_OPINION: Decision = { allowed: false, denied: false, reason: "" };
@@ -73,8 +73,8 @@ export function unionAuthorizer(modes: readonly Authorizer[]): Authorizer {
         ),
       ];
     },
-    problemsOf: (user, namespace) =>
-      modes.flatMap((mode) => mode.problemsOf?.(user, namespace) ?? []),
+    listProblems: (user, namespace) =>
+      modes.flatMap((mode) => mode.listProblems?.(user, namespace) ?? []),
   };
 }
 

@@ -46,7 +46,7 @@ export class NodeAuthorizer implements Authorizer {
     return [];
   }
 
-  problemsOf(user: User): string[] {
+  listProblems(user: User): string[] {
     return getNodeName(user) === undefined ? [] : [NO_LIST];
   }
 }

@@ -119,7 +119,7 @@ test("a decision names the binding that allows a request, or the missing roles t
   );
   // In a ClusterRoleBinding, a service account subject without a namespace matches no user.
   assert.equal(reason("system:serviceaccount::bot", "other"), "");
-  assert.deepEqual(authorizer.problemsOf(jane, "ns"), [
+  assert.deepEqual(authorizer.listProblems(jane, "ns"), [
     'clusterrole.rbac.authorization.k8s.io "gone" not found',
   ]);
 });

@@ -78,7 +78,7 @@ export class RbacAuthorizer implements Authorizer {
     return [...this.grants(user, namespace)].flatMap((grant) => grant.rules);
   }
 
-  problemsOf(user: User, namespace: string): string[] {
+  listProblems(user: User, namespace: string): string[] {
     this.refresh();
     const broken = [...this.grants(user, namespace)].filter((grant) => grant.broken);
     return [...new Set(broken.map(({ reason }) => reason))];

@@ -13,19 +13,19 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   const store = { ready: true, fault: undefined as string | undefined };
   const hooks = new PostStartHooks(clock, 60_000);
   const checks = healthChecks(clock, store as EtcdStore, new Readiness(clock), hooks);
-  const codeOf = (path: string, query = "") => {
+  const getCode = (path: string, query = "") => {
     const reply = healthReply(path, checks, new URLSearchParams(query));
     return "code" in reply && reply.code;
   };
-  assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [500, 200]);
+  assert.deepEqual([getCode("/readyz"), getCode("/livez")], [500, 200]);
   clock.advance(60_000);
-  assert.equal(codeOf("/livez"), 500);
+  assert.equal(getCode("/livez"), 500);
   hooks.finish(...hooks.names);
-  assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [200, 200]);
+  assert.deepEqual([getCode("/readyz"), getCode("/livez")], [200, 200]);
   Object.assign(store, { staleness: "no response" });
-  assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [500, 200]);
+  assert.deepEqual([getCode("/readyz"), getCode("/livez")], [500, 200]);
   store.fault = "no leader";
-  assert.deepEqual([codeOf("/livez"), codeOf("/livez", "exclude=etcd")], [500, 200]);
+  assert.deepEqual([getCode("/livez"), getCode("/livez", "exclude=etcd")], [500, 200]);
 });
 
 test("a health check waits two seconds for etcd, unless it excludes etcd", async (t) => {

@@ -20,11 +20,11 @@ const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:au
 /**
  * Deletes the instances of a terminating CRD, then removes its finalizer
  * (apiextensions-apiserver/pkg/controller/finalizer).
- * @param instancesOf returns the CRD's kind, or undefined if the kind was never served
+ * @param findInstanceDefinition returns the CRD's kind, or undefined if the kind was never served
  */
 export function startCrdFinalizer(
   ctx: ServerContext,
-  instancesOf: (crd: string) => ResourceDefinition | undefined,
+  findInstanceDefinition: (crd: string) => ResourceDefinition | undefined,
   signal: AbortSignal,
 ): void {
   const controller = new Reconciler(ctx, {
@@ -35,7 +35,7 @@ export function startCrdFinalizer(
       const deletionTimestamp = crd?.metadata.deletionTimestamp;
       if (deletionTimestamp === undefined) return undefined;
       await setTerminatingCondition(ctx, name);
-      const instances = instancesOf(name);
+      const instances = findInstanceDefinition(name);
       if (instances && !(await isEmptied(ctx, instances, signal))) {
         // Instances with finalizers may linger, so the requeue delay grows with the time since the
         // deletion.

@@ -41,7 +41,7 @@ export function createLimits(
 ): Limits {
   const seats = maxInflight.reading + maxInflight.mutating;
   if (!fairness || seats === 0) return new Inflight(maxInflight.reading, maxInflight.mutating);
-  const countOf = ({ info }: Call): number => {
+  const countObjects = ({ info }: Call): number => {
     const def = definitions.find(info.group, info.version, info.resource);
     return def?.storage ? store.cache(storageName(def)).size : 0;
   };
@@ -49,7 +49,7 @@ export function createLimits(
     clock,
     flowSchemas: store.cache("flowschemas"),
     priorityLevels: store.cache("prioritylevelconfigurations"),
-    countOf,
+    countObjects,
   };
   const created = new FlowController(deps, { seats, waitMaxMs: requestTimeoutMs * WAIT_FRACTION });
   registerFairnessMetrics(metrics, created);

@@ -24,7 +24,7 @@ function setup(seats = SEATS) {
     clock,
     store,
     fairness: new FlowController(
-      { clock, ...caches, countOf: () => 1000 },
+      { clock, ...caches, countObjects: () => 1000 },
       { seats, waitMaxMs: 1000 },
     ),
   };

@@ -27,7 +27,7 @@ export interface FlowControllerDeps {
    * Returns how many objects the requested resource has. This determines how many seats a list
    * takes.
    */
-  countOf(call: Call): number;
+  countObjects(call: Call): number;
 }
 
 export interface FairnessConfig {
@@ -102,12 +102,12 @@ export class FlowController {
     handler: () => Promise<Reply>,
   ): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
-    const seats = computeSeats(call, () => this.deps.countOf(call));
+    const seats = computeSeats(call, () => this.deps.countObjects(call));
     const flow = {
       schema: schema.metadata.name,
       distinguisher: getDistinguisher(schema, call.user, call.info),
     };
-    const queue = level.queueOf(`${flow.schema}\n${flow.distinguisher}`);
+    const queue = level.chooseQueue(`${flow.schema}\n${flow.distinguisher}`);
     const done = await this.admit(call, level, queue, seats, flow);
     const startedMs = this.deps.clock.monotonic();
     try {

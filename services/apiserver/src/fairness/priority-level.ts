@@ -97,7 +97,7 @@ export class PriorityLevel {
   }
 
   /** Returns the least loaded queue of the flow's hand, or undefined if the level has no queues. */
-  queueOf(flow: string): Queue | undefined {
+  chooseQueue(flow: string): Queue | undefined {
     const { queuing } = this.limits;
     if (!queuing) return undefined;
     let best = -1;

@@ -82,7 +82,7 @@ test("requests that arrive before their CRD is loaded are counted for their reso
     metrics.begin(
       parseRequestInfo("GET", "/apis/lab.example/v1/sheep", new URLSearchParams(query)),
     );
-  const valuesOf = async (name: string) => {
+  const listValues = async (name: string) => {
     const lines = (await metrics.registry.metrics())
       .split("\n")
       .filter((line) => line.startsWith(`${name}{`) && !line.endsWith(" 0"));
@@ -93,10 +93,10 @@ test("requests that arrive before their CRD is loaded are counted for their reso
   const [list, watch] = [begin(""), begin("watch=1")];
   isLoaded = true;
   list(200);
-  assert.deepEqual(await valuesOf("apiserver_longrunning_requests"), ["WATCH sheep 1"]);
+  assert.deepEqual(await listValues("apiserver_longrunning_requests"), ["WATCH sheep 1"]);
   watch(200);
-  assert.deepEqual(await valuesOf("apiserver_longrunning_requests"), []);
-  assert.deepEqual(await valuesOf("apiserver_request_total"), ["LIST sheep 1", "WATCH sheep 1"]);
+  assert.deepEqual(await listValues("apiserver_longrunning_requests"), []);
+  assert.deepEqual(await listValues("apiserver_request_total"), ["LIST sheep 1", "WATCH sheep 1"]);
 });
 
 test("the SLI excludes waits, dry runs and throttled requests, and certificates are observed with each request", async () => {

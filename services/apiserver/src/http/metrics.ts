@@ -158,7 +158,7 @@ export class RequestMetrics {
     this.inflight[kind]++;
     return (code) => {
       this.inflight[kind]--;
-      const series = this.seriesOf(info, { dryRun });
+      const series = this.getSeries(info, { dryRun });
       series.count(code);
       const tookMs = this.clock.monotonic() - startedMs;
       series.duration.observe(tookMs / 1000);
@@ -176,11 +176,11 @@ export class RequestMetrics {
    * request has timed out (504).
    */
   terminated(info: RequestInfo, code: number): void {
-    this.seriesOf(info).countTermination(code);
+    this.getSeries(info).countTermination(code);
   }
 
   private beginWatch(info: RequestInfo, call: MeasuredCall | undefined): (code: number) => void {
-    const watch = { info, series: this.seriesOf(info) };
+    const watch = { info, series: this.getSeries(info) };
     watch.series.running++;
     if (!this.isServed(info)) this.unlabeledWatches.add(watch);
     return (code) => {
@@ -193,16 +193,16 @@ export class RequestMetrics {
 
   private relabel(watch: OpenWatch): void {
     watch.series.running--;
-    watch.series = this.seriesOf(watch.info);
+    watch.series = this.getSeries(watch.info);
     watch.series.running++;
   }
 
-  private seriesOf(info: RequestInfo, { dryRun = false } = {}): RequestSeries {
+  private getSeries(info: RequestInfo, { dryRun = false } = {}): RequestSeries {
     const scope = getScope(info);
     const key = `${getVerbLabel(info)} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
     let found = this.series.get(key);
     if (found) return found;
-    const labels = this.labelsOf(info, scope, dryRun);
+    const labels = this.getLabels(info, scope, dryRun);
     const text = Object.values(labels).join(" ");
     found = this.byLabels.get(text) ?? new RequestSeries(labels);
     this.byLabels.set(text, found);
@@ -212,7 +212,7 @@ export class RequestMetrics {
     return found;
   }
 
-  private labelsOf(info: RequestInfo, scope: string, dryRun: boolean): Labels {
+  private getLabels(info: RequestInfo, scope: string, dryRun: boolean): Labels {
     const served = info.isResource && this.isServed(info);
     return {
       verb: getVerbLabel(info),

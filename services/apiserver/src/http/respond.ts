@@ -115,11 +115,11 @@ const SHORT_WARNING_CHARS = 256;
 function truncateWarnings(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it
   // is too long.
-  const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
+  const takeChars = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
   let total = 0;
   if (
     warnings.every(
-      (text) => (total += charsOf(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS,
+      (text) => (total += takeChars(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS,
     )
   ) {
     return warnings;
@@ -128,7 +128,7 @@ function truncateWarnings(warnings: readonly string[]): readonly string[] {
   let written = 0;
   for (const text of warnings) {
     if (written >= MAX_WARNINGS_CHARS) break;
-    const chars = charsOf(text, SHORT_WARNING_CHARS);
+    const chars = takeChars(text, SHORT_WARNING_CHARS);
     written += chars.length;
     kept.push(chars.join(""));
   }

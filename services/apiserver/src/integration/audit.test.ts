@@ -85,11 +85,11 @@ describe("audit events to a webhook, in batches", () => {
   before(() => {
     admin = Caller.admin(harness);
   });
-  const eventsOf = (name: string) =>
+  const listEvents = (name: string) =>
     receiver.events.filter(({ objectRef }) => objectRef?.name === name);
-  const eventOf = async (name: string) => {
-    await eventually(`an event of ${name}`, () => eventsOf(name).length > 0);
-    return eventsOf(name)[0];
+  const waitForEvent = async (name: string) => {
+    await eventually(`an event of ${name}`, () => listEvents(name).length > 0);
+    return listEvents(name)[0];
   };
 
   test("levels, stages and managed fields follow the policy, and the server identifies itself by a certificate", async () => {
@@ -100,7 +100,7 @@ describe("audit events to a webhook, in batches", () => {
     });
     await admin.merge(`${PATH}/made`, { data: { a: "2" } });
 
-    const created = await eventOf("made");
+    const created = await waitForEvent("made");
     assert.deepEqual(
       [created.stage, created.verb, created.requestObject.data],
       ["ResponseComplete", "create", { a: "1" }],
@@ -108,14 +108,14 @@ describe("audit events to a webhook, in batches", () => {
     assert.ok(created.responseObject.metadata.uid);
     assert.equal(created.responseObject.metadata.managedFields, undefined);
 
-    const hidden = await eventOf("hidden");
+    const hidden = await waitForEvent("hidden");
     assert.deepEqual(
       [hidden.level, hidden.requestObject, hidden.responseObject],
       ["Metadata", undefined, undefined],
     );
 
-    await eventually("the patch's event", () => eventsOf("made").length === 2);
-    const [, patched] = eventsOf("made");
+    await eventually("the patch's event", () => listEvents("made").length === 2);
+    const [, patched] = listEvents("made");
     assert.deepEqual(
       [patched.requestObject, patched.responseObject.metadata.managedFields.length > 0],
       [{ data: { a: "2" } }, true],
@@ -127,14 +127,17 @@ describe("audit events to a webhook, in batches", () => {
   test("bodies in protobuf and YAML are recorded as JSON", async () => {
     const created = await harness.kubectl(kubectl(), ["create", "deployment", "web", "--image=x"]);
     assert.equal(created.code, 0, created.stderr);
-    assert.equal((await eventOf("web")).requestObject.spec.template.spec.containers[0].image, "x");
+    assert.equal(
+      (await waitForEvent("web")).requestObject.spec.template.spec.containers[0].image,
+      "x",
+    );
     const body = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: applied}\ndata: {b: two}\n";
     await admin.request(`${PATH}/applied?fieldManager=t`, {
       method: "PATCH",
       body,
       headers: { "content-type": "application/apply-patch+yaml" },
     });
-    assert.deepEqual((await eventOf("applied")).requestObject.data, { b: "two" });
+    assert.deepEqual((await waitForEvent("applied")).requestObject.data, { b: "two" });
   });
 
   test("the body of a proxied request reaches the other server, whatever is recorded", async () => {
@@ -169,9 +172,9 @@ describe("audit events to a webhook, in batches", () => {
   test("a rejected POST is retried", async () => {
     receiver.refuse = 2;
     await admin.post(PATH, configMap("again"));
-    assert.equal((await eventOf("again")).verb, "create");
+    assert.equal((await waitForEvent("again")).verb, "create");
     assert.equal(receiver.rejections, 2);
-    assert.equal(eventsOf("again").length, 1);
+    assert.equal(listEvents("again").length, 1);
   });
 
   test("while the receiver is down, requests still work, a limited number of events is kept, and the others are counted as lost", async () => {
@@ -198,7 +201,7 @@ describe("audit events to a webhook, in batches", () => {
   test("a server that stops first sends the remaining events", async () => {
     await Promise.all([1, 2, 3].map((i) => admin.post(PATH, configMap(`last-${i}`))));
     await harness.kill(0, "SIGTERM");
-    for (const i of [1, 2, 3]) assert.equal(eventsOf(`last-${i}`).length, 1, `last-${i}`);
+    for (const i of [1, 2, 3]) assert.equal(listEvents(`last-${i}`).length, 1, `last-${i}`);
   });
 });
 

@@ -19,7 +19,7 @@ describe("client libraries", () => {
   before(() => harness.start(2));
   after(() => harness.stop());
 
-  const configOf = (replica: number): KubeConfig => {
+  const buildConfig = (replica: number): KubeConfig => {
     const config = new KubeConfig();
     config.loadFromFile(join(harness.dir, "kubeconfig"));
     config.setCurrentContext(`admin-${replica}`);
@@ -31,9 +31,9 @@ describe("client libraries", () => {
   });
 
   test("an informer of @kubernetes/client-node sees every change, even if its API server is killed", async () => {
-    const config = configOf(0);
+    const config = buildConfig(0);
     const api = config.makeApiClient(CoreV1Api);
-    const other = configOf(1).makeApiClient(CoreV1Api);
+    const other = buildConfig(1).makeApiClient(CoreV1Api);
     const seen = new Map<string, string | undefined>();
     const informer: Informer<V1ConfigMap> = makeInformer(
       config,

@@ -16,9 +16,9 @@ test("no known attack and no random input costs much more than its size", async 
     findings.filter(({ code }) => code === 200).length > 10,
     "inputs get as far as being stored",
   );
-  const codeOf = (attack: string) => findings.find(({ name }) => name === attack)?.code;
-  assert.equal(codeOf("CEL: many regular expressions"), 413);
-  assert.equal(codeOf("CEL: regular expressions that are built in a loop"), 413);
+  const findCode = (attack: string) => findings.find(({ name }) => name === attack)?.code;
+  assert.equal(findCode("CEL: many regular expressions"), 413);
+  assert.equal(findCode("CEL: regular expressions that are built in a loop"), 413);
   const reference = findings.find(({ name }) => name === REFERENCE);
   assert.ok(reference);
   assert.deepEqual(

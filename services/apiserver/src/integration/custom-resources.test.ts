@@ -439,24 +439,24 @@ test("a definition can't replace kinds in a built-in version of a group", async 
   });
   assert.equal(created.status, 201, created.text);
 
-  const pathOf = (version: string, resource: string) =>
+  const getPath = (version: string, resource: string) =>
     `/apis/${group}/${version}/namespaces/default/${resource}`;
   await eventually(
     "its own version is served",
-    async () => (await admin.request(pathOf("v9", "locks"))).status === 200,
+    async () => (await admin.request(getPath("v9", "locks"))).status === 200,
   );
-  assert.equal((await admin.request(pathOf("v1", "locks"))).status, 404);
+  assert.equal((await admin.request(getPath("v1", "locks"))).status, 404);
   const lease = (name: string) =>
-    admin.post(pathOf("v1", "leases"), { metadata: { name }, spec: { holderIdentity: "a" } });
+    admin.post(getPath("v1", "leases"), { metadata: { name }, spec: { holderIdentity: "a" } });
   assert.equal((await lease("before")).status, 201);
 
   assert.equal((await admin.delete(`${CRDS}/locks.${group}`)).status, 200);
   await eventually(
     "it is gone",
-    async () => (await admin.request(pathOf("v9", "locks"))).status === 404,
+    async () => (await admin.request(getPath("v9", "locks"))).status === 404,
   );
   assert.equal((await lease("after")).status, 201);
-  assert.equal((await admin.request(pathOf("v1", "leases"))).json.items.length, 2);
+  assert.equal((await admin.request(getPath("v1", "leases"))).json.items.length, 2);
 });
 
 test("a patch of the Scale must name the replicas if the object has none", async () => {

@@ -89,13 +89,13 @@ describe("Helm 4", () => {
       ...CLASS,
     );
     const objects = parseAllDocuments(rendered).map((document) => document.toJS());
-    const specOf = (kind: string) => objects.find((object) => object?.kind === kind)?.spec;
+    const getSpec = (kind: string) => objects.find((object) => object?.kind === kind)?.spec;
     const student = (operator: string) => [{ key: "flotilla.dev/student", operator }];
     const controller = {
-      matchLabels: specOf("Deployment").template.metadata.labels,
+      matchLabels: getSpec("Deployment").template.metadata.labels,
       matchExpressions: student("DoesNotExist"),
     };
-    assert.deepEqual(specOf("NetworkPolicy"), {
+    assert.deepEqual(getSpec("NetworkPolicy"), {
       podSelector: { matchExpressions: student("Exists") },
       policyTypes: ["Ingress"],
       ingress: [{ from: [{ podSelector: controller }], ports: [{ port: 7069, protocol: "TCP" }] }],

@@ -37,14 +37,14 @@ function renderYaml(value: unknown, indent = ""): string {
 }
 
 test("the patterns of a CustomResourceDefinition have a common limit, in which equal ones count once", async () => {
-  const codeOf = async (pattern: (index: number) => string) => {
+  const getCode = async (pattern: (index: number) => string) => {
     const body = JSON.stringify(
       createCrd(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))),
     );
     return (await send({ method: "POST", uri: CRDS, body })).code;
   };
-  assert.equal(await codeOf((index) => `${index}.{1000}`), 413);
-  assert.equal(await codeOf(() => ".{1000}"), 200);
+  assert.equal(await getCode((index) => `${index}.{1000}`), 413);
+  assert.equal(await getCode(() => ".{1000}"), 200);
 });
 
 test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON and as YAML", async () => {

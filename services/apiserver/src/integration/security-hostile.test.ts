@@ -86,7 +86,7 @@ describe("hostile requests", () => {
       .split(" ");
     return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   };
-  const statusOf = (reply: string) => Number(/^HTTP\/1.1 (\d+)/.exec(reply)?.[1] ?? 0);
+  const getStatus = (reply: string) => Number(/^HTTP\/1.1 (\d+)/.exec(reply)?.[1] ?? 0);
 
   test("paths: no other spelling of a path gives access to a secret", async () => {
     const targets = [
@@ -117,13 +117,13 @@ describe("hostile requests", () => {
     for (const target of targets) {
       const reply = await raw(get(target));
       assert.ok(
-        [301, 400, 401, 403, 404].includes(statusOf(reply)),
+        [301, 400, 401, 403, 404].includes(getStatus(reply)),
         `${target}: ${reply.slice(0, 200)}`,
       );
       assert.doesNotMatch(reply, /"kind":"Secret/, target);
       // Even with all permissions, only the exact path finds the object.
       const mine = await raw(get(target), { admin: true });
-      assert.ok([200, 301, 400, 404].includes(statusOf(mine)), `${target}: ${mine.slice(0, 200)}`);
+      assert.ok([200, 301, 400, 404].includes(getStatus(mine)), `${target}: ${mine.slice(0, 200)}`);
     }
 
     for (const target of ["\0", "/api/\0", "*", "http://evil/api/v1/secrets", "x", ""]) {
@@ -132,17 +132,17 @@ describe("hostile requests", () => {
 
     // The server rejects after one megabyte. A client that is still writing may find the connection
     // closed before it reads the response.
-    assert.ok([0, 431].includes(statusOf(await raw(get(`/${"x".repeat(2_000_000)}`)))));
+    assert.ok([0, 431].includes(getStatus(await raw(get(`/${"x".repeat(2_000_000)}`)))));
     const headers = Array.from({ length: 100_000 }, (_, i) => `X-${i}: ${"y".repeat(20)}\r\n`).join(
       "",
     );
     assert.ok(
-      [0, 431].includes(statusOf(await raw(`GET / HTTP/1.1\r\nHost: x\r\n${headers}\r\n`))),
+      [0, 431].includes(getStatus(await raw(`GET / HTTP/1.1\r\nHost: x\r\n${headers}\r\n`))),
     );
 
     const smuggled =
       "POST /version HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /x";
-    assert.equal(statusOf(await raw(smuggled)), 400);
+    assert.equal(getStatus(await raw(smuggled)), 400);
   });
 
   test("bodies: a caller is rejected without waiting for its body", async () => {
@@ -151,8 +151,8 @@ describe("hostile requests", () => {
         "POST /api/v1/namespaces/a/configmaps HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" +
           `Content-Type: application/json\r\nContent-Length: 100\r\n${headers}\r\n`,
       );
-    assert.equal(statusOf(await post("Authorization: Bearer wrong\r\n")), 401);
-    assert.equal(statusOf(await post("")), 403);
+    assert.equal(getStatus(await post("Authorization: Bearer wrong\r\n")), 401);
+    assert.equal(getStatus(await post("")), 403);
   });
 
   test("bodies: too large with or without Content-Length, endless, and compressed", async () => {
@@ -176,7 +176,7 @@ describe("hostile requests", () => {
     const endless = await eventually("the response is read", () =>
       raw(head + chunk.repeat(60), { admin: true, keepSending: chunk }),
     );
-    assert.equal(statusOf(endless), 413);
+    assert.equal(getStatus(endless), 413);
     assert.match(endless, /Request entity too large: limit is 3145728/);
 
     // The server never decompresses request bodies, so a zip bomb is harmless.
@@ -197,7 +197,7 @@ describe("hostile requests", () => {
     assert.equal((await admin.request(`${path}/c`)).status, 200);
 
     for (const reply of await Promise.all(slow)) {
-      assert.ok([0, 504].includes(statusOf(reply)), reply.slice(0, 100));
+      assert.ok([0, 504].includes(getStatus(reply)), reply.slice(0, 100));
     }
     // Incomplete requests must not block the server.
     await Promise.all(Array.from({ length: 50 }, () => raw("GET /ver", { waitMs: 500 })));

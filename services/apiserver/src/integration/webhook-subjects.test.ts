@@ -173,7 +173,7 @@ describe("admission webhook requests and responses", () => {
     const operation = { op: "add", path: "/metadata/labels", value: { a: "b" } };
     patching(operation);
 
-    const annotationsOf = async (resource: string) => {
+    const readAnnotations = async (resource: string) => {
       const id = String(
         (await admin.post(`${NS}/${resource}`, { metadata: { name: "audited" } })).headers[
           "audit-id"
@@ -191,10 +191,10 @@ describe("admission webhook requests and responses", () => {
     };
 
     const names = { configuration: "all", webhook: "a.example.com" };
-    assert.deepEqual(await annotationsOf("configmaps"), [
+    assert.deepEqual(await readAnnotations("configmaps"), [
       { ...names, mutated: true },
       { ...names, patch: [operation], patchType: "JSONPatch" },
     ]);
-    assert.deepEqual(await annotationsOf("secrets"), [{ ...names, mutated: true }, null]);
+    assert.deepEqual(await readAnnotations("secrets"), [{ ...names, mutated: true }, null]);
   });
 });

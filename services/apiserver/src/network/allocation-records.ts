@@ -13,7 +13,7 @@ export interface AllocationRecords {
   key(number: number | bigint): string;
   /** Returns the record to write for an owner, which is the "namespace/name" of a Service. */
   record(number: number | bigint, owner: string): Buffer;
-  ownerOf(stored: KubeObject): string | undefined;
+  findOwner(stored: KubeObject): string | undefined;
 }
 
 /**
@@ -25,7 +25,7 @@ export const numberRecords = (pool: string): AllocationRecords => ({
   key: (number) => `${resourcePrefix("allocations", pool)}${number}`,
   record: (number, owner) =>
     Buffer.from(JSON.stringify({ metadata: { name: String(number) }, owner })),
-  ownerOf: (stored) => stored["owner"] as string | undefined,
+  findOwner: (stored) => stored["owner"] as string | undefined,
 });
 
 /** Returns the change that allocates a number to an owner, or "taken" if it has another owner. */
@@ -37,7 +37,7 @@ export async function claimIn(
 ): Promise<AuxiliaryWrite | "taken"> {
   const key = records.key(number);
   const hasOtherOwner = (record: KubeObject | undefined) =>
-    record !== undefined && records.ownerOf(record) !== owner;
+    record !== undefined && records.findOwner(record) !== owner;
   let entry = store.cache(records.resource).get(key);
   // The cache may not reflect the other owner's deletion yet.
   if (hasOtherOwner(entry?.object)) entry = await store.read(key);
@@ -51,12 +51,12 @@ export async function claimIn(
  */
 export async function releaseIn(
   store: Pick<EtcdStore, "cache" | "read">,
-  { resource, ownerOf }: Pick<AllocationRecords, "resource" | "ownerOf">,
+  { resource, findOwner }: Pick<AllocationRecords, "resource" | "findOwner">,
   key: string,
   owner: string,
 ): Promise<AuxiliaryWrite | undefined> {
   const entry = store.cache(resource).get(key) ?? (await store.read(key));
-  return entry && ownerOf(entry.object) === owner
+  return entry && findOwner(entry.object) === owner
     ? { key, revision: entry.revision, value: undefined }
     : undefined;
 }

@@ -23,8 +23,8 @@ interface Kind {
   resource: string;
   /** The key of a record is this and the address or port. */
   prefix: string;
-  allocationsOf(service: KubeObject): string[];
-  ownerOf(record: KubeObject): string | undefined;
+  listAllocations(service: KubeObject): string[];
+  findOwner(record: KubeObject): string | undefined;
   /** Whether the API server created the record. A user-created IPAddress is never removed. */
   isManaged(record: KubeObject): boolean;
   claim(ipOrPort: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside">;
@@ -35,8 +35,8 @@ const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   name: "address",
   resource: "ipaddresses",
   prefix: resourcePrefix("ipaddresses"),
-  allocationsOf: listIpAddressNames,
-  ownerOf: getService,
+  listAllocations: listIpAddressNames,
+  findOwner: getService,
   isManaged: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
   claim: (address, owner) => addresses.claim(address, owner),
   release: (address, owner) => addresses.release(address, owner),
@@ -46,8 +46,8 @@ const portKind = ({ ports }: ServiceNetwork): Kind => ({
   name: "port",
   resource: "allocations",
   prefix: resourcePrefix("allocations", "node-ports"),
-  allocationsOf: (service) => getNodePorts(service).map(String),
-  ownerOf: (record) => record["owner"] as string | undefined,
+  listAllocations: (service) => getNodePorts(service).map(String),
+  findOwner: (record) => record["owner"] as string | undefined,
   isManaged: () => true,
   claim: (port, owner) => ports.claim(Number(port), owner),
   release: (port, owner) => ports.release(Number(port), owner),
@@ -110,21 +110,21 @@ class KindRepair {
 
   start(signal: AbortSignal): void {
     const { store } = this.deps;
-    const { resource, prefix, allocationsOf, ownerOf } = this.kind;
+    const { resource, prefix, listAllocations, findOwner } = this.kind;
     for (const { name } of store.cache(resource).readable(prefix)) {
       this.orphans.queue.addAfter(name, GRACE_MS);
     }
     const unsubscribe = [
       store.cache(resource).subscribe(store.revision, ({ type, entry }) => {
         if (!entry.key.startsWith(prefix)) return;
-        const service = ownerOf(entry.object);
+        const service = findOwner(entry.object);
         if (type === "DELETED" && service) this.services.queue.add(service);
         if (type === "ADDED") this.orphans.queue.addAfter(entry.name, GRACE_MS);
       }),
       store.cache("services").subscribe(store.revision, ({ type, entry, previous }) => {
         if (type === "ADDED") this.services.queue.add(`${entry.namespace}/${entry.name}`);
-        const kept = type === "DELETED" ? [] : allocationsOf(entry.object);
-        for (const before of previous ? allocationsOf(previous.object) : []) {
+        const kept = type === "DELETED" ? [] : listAllocations(entry.object);
+        for (const before of previous ? listAllocations(previous.object) : []) {
           if (!kept.includes(before)) this.orphans.queue.addAfter(before, GRACE_MS);
         }
       }),
@@ -136,16 +136,18 @@ class KindRepair {
 
   /** Ensures that each of the Service's allocations has a record that names it as the owner. */
   async ensureRecords(service: string): Promise<void> {
-    for (const ipOrPort of this.allocationsOf(service)) await this.ensureRecord(service, ipOrPort);
+    for (const ipOrPort of this.listAllocations(service)) {
+      await this.ensureRecord(service, ipOrPort);
+    }
   }
 
   private async ensureRecord(service: string, ipOrPort: string): Promise<void> {
     const { log } = this.deps;
     const { name, claim, release } = this.kind;
-    const record = this.recordOf(ipOrPort);
-    const owner = record && this.kind.ownerOf(record);
+    const record = this.findRecord(ipOrPort);
+    const owner = record && this.kind.findOwner(record);
     if (owner === service) return;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) {
+    if (owner && !this.listAllocations(owner).includes(ipOrPort)) {
       await this.change(await release(ipOrPort, owner));
     }
     const claimed = await claim(ipOrPort, service);
@@ -166,9 +168,9 @@ class KindRepair {
   }
 
   private async removeOrphan(ipOrPort: string): Promise<void> {
-    const record = this.recordOf(ipOrPort);
-    const owner = record && this.kind.isManaged(record) ? this.kind.ownerOf(record) : undefined;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) {
+    const record = this.findRecord(ipOrPort);
+    const owner = record && this.kind.isManaged(record) ? this.kind.findOwner(record) : undefined;
+    if (owner && !this.listAllocations(owner).includes(ipOrPort)) {
       await this.change(await this.kind.release(ipOrPort, owner));
     }
   }
@@ -185,13 +187,13 @@ class KindRepair {
       : this.deps.store.remove(key, revision));
   }
 
-  private recordOf(ipOrPort: string): KubeObject | undefined {
+  private findRecord(ipOrPort: string): KubeObject | undefined {
     return this.deps.store.cache(this.kind.resource).get(this.kind.prefix + ipOrPort)?.object;
   }
 
-  private allocationsOf(service: string): string[] {
+  private listAllocations(service: string): string[] {
     const [namespace = "", name = ""] = service.split("/");
     const found = cachedObject(this.deps.store, "services", namespace, name);
-    return found ? this.kind.allocationsOf(found as KubeObject) : [];
+    return found ? this.kind.listAllocations(found as KubeObject) : [];
   }
 }

@@ -62,7 +62,7 @@ export class ServiceAddresses {
    * ServiceCIDR contains it; or "taken" if it has another owner.
    */
   async claim(address: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside"> {
-    const position = this.positionOf(address);
+    const position = this.findPosition(address);
     return position
       ? claimIn(this.deps.store, this.records(position.range), position.offset, owner)
       : "outside";
@@ -70,7 +70,7 @@ export class ServiceAddresses {
 
   /** Returns whether a Service could have this address, if no other has it. */
   isInRange(address: string): boolean {
-    return this.positionOf(address) !== undefined;
+    return this.findPosition(address) !== undefined;
   }
 
   /** Returns the network address of a CIDR, such as 10.96.0.0, which is never allocated. */
@@ -106,7 +106,7 @@ export class ServiceAddresses {
    * Returns the ready range that contains an address for Services, and the address's position in
    * it.
    */
-  private positionOf(address: string): { range: IpRange; offset: bigint } | undefined {
+  private findPosition(address: string): { range: IpRange; offset: bigint } | undefined {
     const ip = parseIp(address);
     const range = ip && this.ranges(getIpFamily(address)).find((each) => rangeIncludes(each, ip));
     if (!range) return undefined;
@@ -195,7 +195,7 @@ export function getService(object: KubeObject): string | undefined {
   return !group && resource === "services" ? `${namespace}/${name}` : undefined;
 }
 
-const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: getService };
+const IP_ADDRESSES = { resource: "ipaddresses", findOwner: getService };
 
 /**
  * Returns whether addresses may be allocated from a ServiceCIDR. A ServiceCIDR without a Ready

@@ -60,9 +60,9 @@ function fixture(families = IPV4) {
       ),
     );
   const ctx = { store, hooks: new Map([["services", hook]]) };
-  const keyOf = ({ metadata }: KubeObject) =>
+  const getKey = ({ metadata }: KubeObject) =>
     resourcePrefix("services", metadata.namespace) + metadata.name;
-  const stored = (object: KubeObject) => store.cache("services").get(keyOf(object));
+  const stored = (object: KubeObject) => store.cache("services").get(getKey(object));
 
   /**
    * Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be

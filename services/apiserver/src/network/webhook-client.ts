@@ -132,7 +132,7 @@ export class WebhookClient {
 
     return new Promise((resolve, reject) => {
       const request = httpsRequest({
-        agent: this.agentOf(target, url.hostname),
+        agent: this.getAgent(target, url.hostname),
         host: address.host,
         port: address.port,
         // The connection goes to an IP address, but the certificate must be valid for the
@@ -208,7 +208,7 @@ export class WebhookClient {
     });
   }
 
-  private agentOf({ caBundle }: WebhookTarget, host: string): Agent {
+  private getAgent({ caBundle }: WebhookTarget, host: string): Agent {
     const key = `${host}\n${caBundle ?? ""}`;
     const agent =
       this.agents.get(key) ??

@@ -21,7 +21,7 @@ type Locate = (ctx: ServerContext, call: Call, target: ProxyName) => Promise<Add
 export function proxyOperations(kubelets: KubeletClient, forward: Forward): [string, Operation][] {
   const proxyTo = (locate: Locate) => proxyOperation(locate, forward);
   const kubelet = proxyTo(async (_ctx, _call, { name }) => ({
-    ...kubelets.addressOf(name),
+    ...kubelets.getAddress(name),
     scheme: "https",
     tls: kubelets.tls,
   }));

@@ -56,9 +56,9 @@ function byPreference(accept: string): string[] {
   const entries = accept.split(",");
   // Go's clients send no weights, and a wildcard only at the end.
   if (!accept.includes("q=") && !accept.includes("*,")) return entries;
-  const weightOf = (entry: string) => Number(/;\s*q=([^;]*)/.exec(entry)?.[1] ?? 1) || 0;
+  const getWeight = (entry: string) => Number(/;\s*q=([^;]*)/.exec(entry)?.[1] ?? 1) || 0;
   return entries
-    .map((entry) => ({ entry, weight: weightOf(entry), wildcards: entry.split("*").length }))
+    .map((entry) => ({ entry, weight: getWeight(entry), wildcards: entry.split("*").length }))
     .sort((a, b) => b.weight - a.weight || a.wildcards - b.wildcards)
     .map(({ entry }) => entry);
 }

@@ -31,7 +31,7 @@ async function recordSpan(user: User, path: string, error = apiError("NotFound",
 }
 
 test("only privileged users and components may choose the trace, and the spans of others link to theirs", async () => {
-  const contextOf = async (name: string, group: string) => {
+  const recordContext = async (name: string, group: string) => {
     const { parent, link } = await recordSpan(
       { name, groups: ["system:authenticated", group] },
       "/version",
@@ -44,9 +44,9 @@ test("only privileged users and components may choose the trace, and the spans o
     "system:nodes",
     "system:serviceaccounts:kube-system",
   ]) {
-    assert.deepEqual(await contextOf("a", group), { parent: CALLER, link: undefined });
+    assert.deepEqual(await recordContext("a", group), { parent: CALLER, link: undefined });
   }
-  assert.deepEqual(await contextOf("a", "system:serviceaccounts:default"), {
+  assert.deepEqual(await recordContext("a", "system:serviceaccounts:default"), {
     parent: undefined,
     link: CALLER,
   });

@@ -42,13 +42,13 @@ export function reviews(
   authenticator: Authenticator,
 ): [string, Operation][] {
   const access = (
-    userOf: (call: Call, spec: AccessSpec) => User,
+    getUser: (call: Call, spec: AccessSpec) => User,
     checkSpec: (spec: AccessSpec, errors: FieldErrors) => void,
   ): Operation =>
     review(
       (call, object) => ({
         ...object,
-        status: accessStatus(authorizer, userOf(call, getSpec(object)), getSpec(object)),
+        status: accessStatus(authorizer, getUser(call, getSpec(object)), getSpec(object)),
       }),
       (call, object, def) => {
         const errors = new FieldErrors();
@@ -196,7 +196,7 @@ function accessStatus(authorizer: Authorizer, user: User, spec: AccessSpec): obj
 function rulesStatus(authorizer: Authorizer, user: User, object: KubeObject): object {
   const { namespace = "" } = (object["spec"] ?? {}) as { namespace?: string };
   const rules = authorizer.rulesFor(user, namespace);
-  const problems = authorizer.problemsOf?.(user, namespace) ?? [];
+  const problems = authorizer.listProblems?.(user, namespace) ?? [];
   return {
     resourceRules: rules
       .filter(({ resources }) => resources)

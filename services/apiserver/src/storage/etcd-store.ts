@@ -294,7 +294,7 @@ export class EtcdStore {
       key,
       this.client.range(RangeRequest.create({ key: Buffer.from(key) })),
     );
-    return kvs[0] && this.entryOf(kvs[0]);
+    return kvs[0] && this.decodeEntry(kvs[0]);
   }
 
   /**
@@ -321,7 +321,7 @@ export class EtcdStore {
         );
         cache.backfillHistory(
           revision,
-          past.map((change) => toCacheChange(change, (kv) => this.entryOf(kv))),
+          past.map((change) => toCacheChange(change, (kv) => this.decodeEntry(kv))),
         );
       }
     };
@@ -348,7 +348,7 @@ export class EtcdStore {
         this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })),
       );
       return {
-        entries: page.kvs.map((kv) => this.entryOf(kv)),
+        entries: page.kvs.map((kv) => this.decodeEntry(kv)),
         more: page.more,
         count: page.count,
       };
@@ -409,7 +409,7 @@ export class EtcdStore {
     }
 
     const kv = getCurrentValue(response);
-    const current = kv && this.entryOf(kv);
+    const current = kv && this.decodeEntry(kv);
     if (attempts > 1 && kv && current) {
       // An earlier attempt may have succeeded although its response was lost. Then the key already
       // has the new value, or an even newer one if a controller has changed the new object since.
@@ -443,7 +443,7 @@ export class EtcdStore {
     if (response.succeeded) return { ok: true, revision: getRevision(response) };
     const current = getCurrentValue(response);
     if (attempts > 1 && !current) return { ok: true, revision: getRevision(response) };
-    return { ok: false, current: current && this.entryOf(current) };
+    return { ok: false, current: current && this.decodeEntry(current) };
   }
 
   grantLease(ttlSeconds: number): Promise<string> {
@@ -561,7 +561,7 @@ export class EtcdStore {
     const key = kv.key.toString();
     const cache = this.cache(resourceOfKey(key));
     try {
-      into(cache, this.entryOf(kv, key));
+      into(cache, this.decodeEntry(kv, key));
     } catch (error) {
       // Only a bad value leads to an API error here, even if a watch is the first to parse it.
       if (!isApiError(error)) throw error;
@@ -581,7 +581,7 @@ export class EtcdStore {
       : auxiliaryWrite;
   }
 
-  private entryOf(kv: KeyValue, key = kv.key.toString()): Entry {
+  private decodeEntry(kv: KeyValue, key = kv.key.toString()): Entry {
     const { value, stale } = this.transformer?.open(resourceOfKey(key), key, kv.value) ?? {
       value: kv.value,
       stale: false,

@@ -50,11 +50,11 @@ export class Listeners<L> {
     this.unscoped.forEach(visit);
     this.byKey.get(entry.key)?.forEach(visit);
     if (this.byNode.size > 0) {
-      for (const node of this.nodesOf(entry, previous)) this.byNode.get(node)?.forEach(visit);
+      for (const node of this.listNodeNames(entry, previous)) this.byNode.get(node)?.forEach(visit);
     }
   }
 
-  private nodesOf(entry: Entry, previous: Entry | undefined): string[] {
+  private listNodeNames(entry: Entry, previous: Entry | undefined): string[] {
     try {
       const [now, before] = [getNodeName(entry), getNodeName(previous ?? entry)];
       return now === before ? [now] : [now, before];

@@ -57,7 +57,7 @@ export class KubeletClient {
    * Returns the address of a node's kubelet.
    * @throws ApiError if the node doesn't exist or has no address
    */
-  addressOf(nodeName: string): { host: string; port: number } {
+  getAddress(nodeName: string): { host: string; port: number } {
     const node = this.findNode(nodeName);
     if (!node) {
       throw apiError("NotFound", `nodes ${JSON.stringify(nodeName)} not found`, {
@@ -89,7 +89,7 @@ export class KubeletClient {
   ): ClientRequest {
     const tls = skipTlsVerify ? { ...this.tls, rejectUnauthorized: false } : this.tls;
     return httpsRequest({
-      ...this.addressOf(nodeName),
+      ...this.getAddress(nodeName),
       ...tls,
       agent: this.agent,
       method,

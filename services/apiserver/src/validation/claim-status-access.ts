@@ -79,12 +79,12 @@ export function checkStatusAccess(
 
 /** Returns the names of the drivers whose reports an update adds, changes or removes. */
 function changedDrivers({ devices = [] }: Status, { devices: before = [] }: Status): string[] {
-  const idOf = ({ driver, pool, device, shareID }: DeviceStatus) =>
+  const getId = ({ driver, pool, device, shareID }: DeviceStatus) =>
     JSON.stringify([driver, pool, device, shareID]);
   const without = (list: readonly DeviceStatus[], others: readonly DeviceStatus[]) => {
     // Validation rejects two reports for one device. Until then, all but the last count as changed.
-    const byId = new Map(others.map((other) => [idOf(other), other]));
-    return list.filter((device) => !jsonEqual(device, byId.get(idOf(device))));
+    const byId = new Map(others.map((other) => [getId(other), other]));
+    return list.filter((device) => !jsonEqual(device, byId.get(getId(device))));
   };
   return [
     ...new Set(

@@ -17,7 +17,7 @@ const createNamespace = (name: string): Namespace => ({
   },
 });
 const definition = builtinDefinitions((each) =>
-  withDeviceChecks(each, { namespaceOf: createNamespace, authorize: alwaysAllow.authorize }),
+  withDeviceChecks(each, { findNamespace: createNamespace, authorize: alwaysAllow.authorize }),
 ).find("resource.k8s.io", "v1", "resourceclaims")!;
 
 function rejection(where: string, exactly: object, requests = 1): string {

@@ -34,7 +34,7 @@ const MAX_ERRORS = 100;
 const MAX_COST = 1_000_000;
 
 export interface DeviceDeps {
-  namespaceOf(name: string): Namespace | undefined;
+  findNamespace(name: string): Namespace | undefined;
   authorize: Authorizer["authorize"];
 }
 
@@ -46,7 +46,7 @@ export function withDeviceChecks(
   if (definition.group !== "resource.k8s.io") return definition;
 
   const isAdminIn = (namespace = "") =>
-    deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
+    deps.findNamespace(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
   const check = (object: KubeObject, errors: FieldErrors, { isNew }: { isNew: boolean }): void => {
     const { metadata, spec } = object as KubeObject & { spec?: object };
     // An update can't add admin access, because the requests of claims and templates are immutable.
@@ -147,9 +147,9 @@ function checkAdminResults(
   isAdmin: () => boolean,
   errors: FieldErrors,
 ): void {
-  const resultsOf = (of: ResourceClaim["status"]) => of?.allocation?.devices?.results ?? [];
-  if (resultsOf(old.status).some(({ adminAccess }) => adminAccess)) return;
-  const index = resultsOf(status).findIndex(({ adminAccess }) => adminAccess);
+  const listResults = (of: ResourceClaim["status"]) => of?.allocation?.devices?.results ?? [];
+  if (listResults(old.status).some(({ adminAccess }) => adminAccess)) return;
+  const index = listResults(status).findIndex(({ adminAccess }) => adminAccess);
   if (index >= 0 && !isAdmin()) {
     errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELED);
   }

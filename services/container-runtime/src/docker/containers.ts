@@ -92,7 +92,7 @@ export class Containers {
     if (!config.metadata || !sandbox.metadata) throw criErrors.missing("config.metadata");
 
     const requested = config.image?.image ?? "";
-    const imageId = await this.images.idOf(requested);
+    const imageId = await this.images.findId(requested);
     if (!imageId) throw criErrors.imageNotFound(requested);
 
     const data = buildContainerData(
@@ -106,7 +106,7 @@ export class Containers {
         ? [`${resolv}:/etc/resolv.conf`]
         : [];
     const name = containerName(config.metadata.name, sandbox.metadata, config.metadata.attempt);
-    const cgroup = this.podCgroups.parentOf(
+    const cgroup = this.podCgroups.findParent(
       { id: sandboxId, uid: sandbox.metadata.uid },
       sandbox.linux?.resources,
     );

@@ -17,13 +17,13 @@ import type { Images } from "./images.ts";
  */
 export function createImageVolumes(context: DockerContext, images: Images) {
   const root = join(context.rootDir, "docker-images");
-  const dirOf = (id: string) => join(root, id.replace("sha256:", ""));
+  const getDir = (id: string) => join(root, id.replace("sha256:", ""));
 
   /** Prevents the removal of a copy while a container that needs it is being created. */
   const mutex = new Mutex();
 
   const copyOut = async (id: string): Promise<string> => {
-    const directory = dirOf(id);
+    const directory = getDir(id);
     if (existsSync(directory)) return directory;
     const tempDir = `${directory}.new`;
     const files = join(tempDir, "files");
@@ -34,7 +34,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       const store = new ImageStore(join(tempDir, "store"), context.clock);
       const [image] = await loadArchive(store, join(tempDir, "image.tar"), process.arch, "volume");
       if (!image) throw criErrors.imageNotFound(id);
-      await copyStack(store.layersOf(image), files);
+      await copyStack(store.listLayerDirs(image), files);
       // After a power failure, the directory must not exist with empty files.
       await run(["sync", "--file-system", files]);
       renameSync(files, directory);
@@ -63,7 +63,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
             resolved.push(mount);
             continue;
           }
-          const id = await images.idOf(mount.image.image);
+          const id = await images.findId(mount.image.image);
           if (!id) throw criErrors.imageNotFound(mount.image.image);
           const directory = await copyOut(id);
           const hostPath = locate([directory], resolveIn([directory], mount.imageSubPath));
@@ -86,7 +86,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      */
     collect(used: () => Promise<ReadonlySet<string>>): Promise<void> {
       return mutex.runExclusive(async () => {
-        const kept = new Set([...(await used())].map(dirOf));
+        const kept = new Set([...(await used())].map(getDir));
         for (const name of existsSync(root) ? readdirSync(root) : []) {
           if (!kept.has(join(root, name))) {
             rmSync(join(root, name), { recursive: true, force: true });

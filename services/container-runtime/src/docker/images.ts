@@ -34,7 +34,7 @@ export function createImages(context: DockerContext) {
 
   return {
     /** Returns the id of an image by its name or id, or undefined if the daemon doesn't have it. */
-    async idOf(name: string): Promise<string | undefined> {
+    async findId(name: string): Promise<string | undefined> {
       const known = ids.get(name);
       if (known && known.untilMs > context.clock.monotonic()) return known.id;
       return (await inspect(name))?.Id;

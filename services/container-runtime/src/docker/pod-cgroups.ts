@@ -34,7 +34,7 @@ export function createPodCgroups(parent: string | undefined) {
      * Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has no
      * cgroup of its own.
      */
-    parentOf: (
+    findParent: (
       { id, uid }: Owner,
       resources: LinuxContainerResources | undefined,
     ): string | undefined =>

@@ -51,7 +51,7 @@ export class ContainerLogs {
   follow(record: ContainerRecord, { final }: { final: boolean }): boolean {
     if (final) this.closePipes(record.id);
     try {
-      const moved = this.pumpOf(record)?.pump(final) ?? false;
+      const moved = this.ensurePump(record)?.pump(final) ?? false;
       this.failing.delete(record.id);
       if (final) this.close(record.id);
       return moved;
@@ -68,7 +68,7 @@ export class ContainerLogs {
 
   /** Opens a new log file after the kubelet has rotated the old one. */
   reopen(record: ContainerRecord): void {
-    this.pumpOf(record)?.reopen();
+    this.ensurePump(record)?.reopen();
   }
 
   close(id: string): void {
@@ -94,7 +94,7 @@ export class ContainerLogs {
     this.pipes.delete(id);
   }
 
-  private pumpOf(record: ContainerRecord): LogPump | undefined {
+  private ensurePump(record: ContainerRecord): LogPump | undefined {
     if (!record.logPath) return undefined;
     const known = this.pumps.get(record.id);
     if (known) return known;

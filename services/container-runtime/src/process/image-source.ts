@@ -169,7 +169,7 @@ export class ProcessImages {
       repoDigest,
       sizeBytes,
       rootfs: "",
-      layers: this.store.layersOf(image),
+      layers: this.store.listLayerDirs(image),
       entrypoint,
       cmd,
       env,

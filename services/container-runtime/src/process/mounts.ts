@@ -72,9 +72,9 @@ export function planVolumes(
 ): Volume[] {
   for (const path of ["/proc", "/sys", "/dev"]) rejectSymlink(tree, path);
 
-  const depthOf = (mount: PlannedMount) => resolveIn(tree, mount.containerPath).split("/").length;
+  const getDepth = (mount: PlannedMount) => resolveIn(tree, mount.containerPath).split("/").length;
   const ordered = mounts
-    .map((mount) => ({ mount, depth: depthOf(mount) }))
+    .map((mount) => ({ mount, depth: getDepth(mount) }))
     .sort((a, b) => a.depth - b.depth);
 
   const planned: Volume[] = [];

@@ -75,7 +75,7 @@ function innerTests(rootless: boolean): void {
   after(async () => runtime?.stop());
 
   const busybox = { image: { image: "busybox" } };
-  const ipOf = async (pod: TestPod) =>
+  const getIp = async (pod: TestPod) =>
     (await runtime.call("podSandboxStatus", { podSandboxId: pod.id })).status.network.ip as string;
   const sh = async (containerId: string, script: string) => {
     const { stdout, stderr, exitCode } = await runtime.call("execSync", {
@@ -120,14 +120,14 @@ function innerTests(rootless: boolean): void {
   test("two pods can reach each other, and the node can reach both", async () => {
     const a = await runPod(runtime, podConfig(runtime));
     const b = await runPod(runtime, podConfig(runtime));
-    assert.notEqual(await ipOf(a), await ipOf(b));
-    assert.match(await ipOf(a), /^10\.251\.2\./);
+    assert.notEqual(await getIp(a), await getIp(b));
+    assert.match(await getIp(a), /^10\.251\.2\./);
     await a.run({
       ...busybox,
       command: ["sh", "-c", "while :; do echo hello from $HOSTNAME | nc -l -p 80; done"],
     });
     const client = await b.run({ ...busybox, command: ["sleep", "1000"] });
-    const ip = await ipOf(a);
+    const ip = await getIp(a);
     assert.equal(
       await eventually(
         "a answers b",
@@ -497,9 +497,10 @@ function innerTests(rootless: boolean): void {
     const pod = await runPod(runtime, podConfig(runtime, { linux }));
     const start = () => pod.run({ ...busybox, command: ["sleep", "777"], linux });
     const [first, second] = [await start(), await start()];
-    const ipcOf = async (id: string) => (await sh(id, "busybox readlink /proc/self/ns/ipc")).out;
-    assert.equal(await ipcOf(first), await ipcOf(second));
-    assert.notEqual((await ipcOf(first)).trim(), readlinkSync("/proc/self/ns/ipc"));
+    const readIpcNamespace = async (id: string) =>
+      (await sh(id, "busybox readlink /proc/self/ns/ipc")).out;
+    assert.equal(await readIpcNamespace(first), await readIpcNamespace(second));
+    assert.notEqual((await readIpcNamespace(first)).trim(), readlinkSync("/proc/self/ns/ipc"));
     await sh(first, "sleep 0 &");
     const commands = async () =>
       (await sh(second, "exec ps -o comm")).out.split("\n").slice(1).join();
@@ -530,7 +531,7 @@ function innerTests(rootless: boolean): void {
   test("a stopped sandbox frees its address and its interface", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const id = await pod.run({ ...busybox, command: ["sleep", "1000"] });
-    const ip = await ipOf(pod);
+    const ip = await getIp(pod);
     const lease = join(runtime.dir, "ipam/test", ip);
     assert.ok(existsSync(lease));
     const links = () =>
@@ -548,9 +549,9 @@ function innerTests(rootless: boolean): void {
   test("a pod keeps running when the runtime exits, and the next instance can stop it", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const id = await pod.run({ ...busybox, command: ["sleep", "1000"] });
-    const ip = await ipOf(pod);
+    const ip = await getIp(pod);
     await runtime.restart();
-    assert.equal(await ipOf(pod), ip);
+    assert.equal(await getIp(pod), ip);
     assert.equal((await sh(id, "echo still")).out, "still");
     await runtime.call("stopContainer", { containerId: id, timeout: 0 });
     assert.equal((await waitForExit(runtime, id)).exitCode, 137);

@@ -229,11 +229,12 @@ function findConflict(
       metadata.name?.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;
-  const keysOf = (pod: Pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`);
-  const claims = new Set(pods.flatMap(keysOf));
+  const listKeys = (pod: Pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+  const claims = new Set(pods.flatMap(listKeys));
   const users = view.pods.filter(
     (pod) =>
-      pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)),
+      pod.spec?.nodeName === elsewhere.spec?.nodeName &&
+      listKeys(pod).some((key) => claims.has(key)),
   );
   const start = `Multi-Attach error for volume "${volume}"`;
   if (users.length === 0) {

@@ -12,7 +12,7 @@ test("issued and denied requests are deleted after an hour, others after a day, 
   const c = startControllers([]);
   const nowMs = c.clock.now();
   const time = rfc3339(nowMs);
-  const certificateOf = (ageMs: number) =>
+  const createCertificate = (ageMs: number) =>
     btoa(createCa("ca", { nowMs: nowMs - ageMs, random: seededRandom(3) }).cert);
 
   const request = (
@@ -32,9 +32,9 @@ test("issued and denied requests are deleted after an hour, others after a day, 
     CertificateSigningRequests,
     request("approved", ["Approved"]),
     request("denied", ["Denied"]),
-    request("expired", ["Approved"], certificateOf(20 * 365 * 24 * HOUR_MS)),
+    request("expired", ["Approved"], createCertificate(20 * 365 * 24 * HOUR_MS)),
     request("failed", ["Approved", "Failed"]),
-    request("issued", ["Approved"], certificateOf(0)),
+    request("issued", ["Approved"], createCertificate(0)),
     request("pending", []),
   );
   const names = () => c.api.all(CertificateSigningRequests).map(({ metadata }) => metadata.name);

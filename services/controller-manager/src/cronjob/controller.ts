@@ -31,11 +31,11 @@ export function startCronJobController(
       if (!cached) return undefined;
 
       let cronJob = mutationCache.latest(cached);
-      const children = sources.jobsOf(cronJob);
+      const children = sources.listJobs(cronJob);
       const { status, events } = reviewJobs(
         cronJob,
         children,
-        await sources.missingOf(cronJob, children),
+        await sources.listMissing(cronJob, children),
       );
       cronJob = await actions.write(cronJob, status);
       record(recorder, cronJob, events);

@@ -175,12 +175,12 @@ export function addStartedJob(status: CronJobStatus, job: Job, dueMs: number): C
 
 /** Returns the finished Jobs beyond the two history limits, oldest first. */
 export function planCleanup({ spec }: CronJob, jobs: Job[]): Job[] {
-  const startOf = ({ status, metadata }: Job) => `${status?.startTime ?? "~"} ${metadata.name}`;
+  const getStart = ({ status, metadata }: Job) => `${status?.startTime ?? "~"} ${metadata.name}`;
   const surplus = (condition: "Complete" | "Failed", limit: number | undefined) => {
     const finished = jobs.filter(
       (job) => finishedCondition(job) === condition && !job.metadata.deletionTimestamp,
     );
-    finished.sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
+    finished.sort((a, b) => (getStart(a) < getStart(b) ? -1 : 1));
     return limit === undefined ? [] : finished.slice(0, Math.max(0, finished.length - limit));
   };
   return [

@@ -22,7 +22,7 @@ export class CronJobSources {
     });
   }
 
-  jobsOf({ metadata }: Stored<CronJob>): Stored<Job>[] {
+  listJobs({ metadata }: Stored<CronJob>): Stored<Job>[] {
     return listOwned(this.jobs.lister, metadata);
   }
 
@@ -37,7 +37,7 @@ export class CronJobSources {
    * Returns the uids of active Jobs that no longer exist. A Job that is not in the cache is read
    * from the API server, since the cache may be stale.
    */
-  async missingOf(
+  async listMissing(
     { status, metadata: { namespace } }: CronJob,
     children: Job[],
   ): Promise<Set<string | undefined>> {

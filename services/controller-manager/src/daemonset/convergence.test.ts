@@ -52,14 +52,14 @@ function setUp(random: Random) {
     return c.api.update(DaemonSets, { ...set!, metadata, spec: spec(image) as DaemonSet["spec"] });
   };
   const works = (pod: Pod) => pod.spec!.containers[0]!.image!.startsWith("good");
-  const nodeOf = (pod: Pod) => targetNode(pod)!;
+  const getNode = (pod: Pod) => targetNode(pod)!;
   const any = () => pick(...c.api.all(Pods));
   const taint = (name: string, taints: object[]) =>
     c.api.patch(Nodes, name, { type: "merge", body: { spec: { taints } } });
 
   const steps: Record<string, () => unknown> = {
     image: () => change(`${pick("good", "good", "bad")}-${randomInt(random, 4)}`),
-    serve: () => serve(c.api, c.clock, works, nodeOf),
+    serve: () => serve(c.api, c.clock, works, getNode),
     delete: async () => any() && c.api.delete(Pods, any().metadata.name!, { namespace: "default" }),
     fail: async () => any() && c.api.updateStatus(Pods, { ...any(), status: { phase: "Failed" } }),
     addNode: () => c.api.create(Nodes, node("n4")),
@@ -110,7 +110,7 @@ function setUp(random: Random) {
     taint,
     perNode,
     maxPods: rollingUpdate.maxSurge ? 2 : 1,
-    serve: () => serve(c.api, c.clock, works, nodeOf),
+    serve: () => serve(c.api, c.clock, works, getNode),
   };
 }
 

@@ -88,7 +88,7 @@ export function startDeploymentController(
   controller.watch(deployments, selfKey);
   controller.watch(sets, claimants);
   // Recreate continues when the last old pod has been deleted.
-  const setOf = (pod: Pod) => {
+  const findReplicaSet = (pod: Pod) => {
     const owner = getControllerRef(pod);
     return owner && isOfType(owner, ReplicaSets)
       ? sets.lister.get(owner.name, pod.metadata.namespace)
@@ -97,7 +97,7 @@ export function startDeploymentController(
   controller.watch(
     pods,
     (pod) => {
-      const set = setOf(pod);
+      const set = findReplicaSet(pod);
       return set && claimants(set);
     },
     { on: ["delete"] },

@@ -26,7 +26,7 @@ export function startDeviceTaintEviction(
   const slices = informers.informer(ResourceSlices, {
     indexers: { pool: (slice) => [getSlicePoolKey(slice)] },
   });
-  const slicesOf = (pool: string) => slices.lister.byIndex("pool", pool);
+  const listSlices = (pool: string) => slices.lister.byIndex("pool", pool);
 
   const controller = startEvictions(context, {
     name: "device_taint_eviction",
@@ -37,7 +37,7 @@ export function startDeviceTaintEviction(
         claims.lister
           .byIndex("user", pod.metadata.uid)
           .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace),
-        slicesOf,
+        listSlices,
         clock.now(),
       ),
     texts: {
@@ -50,14 +50,14 @@ export function startDeviceTaintEviction(
     },
   });
 
-  const podsOf = ({ metadata: { namespace }, status }: ResourceClaim): string[] =>
+  const listPods = ({ metadata: { namespace }, status }: ResourceClaim): string[] =>
     (status?.reservedFor ?? [])
       .filter(({ resource }) => resource === "pods")
       .map(({ name }) => objectKey({ name, namespace }));
-  controller.watch(claims, podsOf, { on: ["add", "update"] });
+  controller.watch(claims, listPods, { on: ["add", "update"] });
   controller.watch(
     slices,
-    (slice) => claims.lister.byIndex("pool", getSlicePoolKey(slice)).flatMap(podsOf),
+    (slice) => claims.lister.byIndex("pool", getSlicePoolKey(slice)).flatMap(listPods),
     {
       changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec),
     },

@@ -42,14 +42,14 @@ const claim = (name: string, tolerations: object[] = []): ResourceClaim =>
       reservedFor: [{ resource: "pods", name, uid: `uid-${name}` }],
     },
   }) as ResourceClaim;
-const slice = (taintsOf: (name: string) => object[] = () => [], generation = 1): ResourceSlice =>
+const slice = (listTaints: (name: string) => object[] = () => [], generation = 1): ResourceSlice =>
   ({
     metadata: { name: `n1-${generation}` },
     spec: {
       driver: DRIVER,
       nodeName: "n1",
       pool: { name: "n1", generation, resourceSliceCount: 1 },
-      devices: NAMES.map((name) => ({ name: `gpu-${name}`, taints: taintsOf(name) })),
+      devices: NAMES.map((name) => ({ name: `gpu-${name}`, taints: listTaints(name) })),
     },
   }) as ResourceSlice;
 

@@ -26,19 +26,19 @@ export const getPools = (claim: ResourceClaim): string[] =>
  * those of the claim's requests, which the scheduler copied into the allocation. A toleration with
  * `tolerationSeconds` expires that long after the taint was added.
  * @param claims those that are reserved for the pod
- * @param slicesOf returns all ResourceSlices of a pool
+ * @param listSlices returns all ResourceSlices of a pool
  */
 export function planDeviceEviction(
   pod: Pod,
   claims: readonly ResourceClaim[],
-  slicesOf: (pool: string) => readonly ResourceSlice[],
+  listSlices: (pool: string) => readonly ResourceSlice[],
   nowMs: number,
 ): Eviction {
   if (!pod.spec?.nodeName || isPodTerminal(pod)) return { kind: "stay" };
   const deadlines = claims
     .flatMap(allocatedDevices)
     .map(({ driver, pool, device, tolerations }) => {
-      const offered = newestSlices(slicesOf(poolKey(driver, pool))).flatMap(
+      const offered = newestSlices(listSlices(poolKey(driver, pool))).flatMap(
         ({ spec }) => spec.devices ?? [],
       );
       const taints = (offered.find(({ name }) => name === device)?.taints ?? []) as Taint[];

@@ -61,7 +61,7 @@ export function startDisruptionController(
   async function sync(
     budget: PodDisruptionBudget,
   ): Promise<{ requeueAfterMs: number } | undefined> {
-    const matching = podsOf(budget);
+    const matching = listPods(budget);
     if (matching.length === 0) recorder.event(budget, "Normal", "NoPods", "No matching pods found");
     const scale = needsScale(budget) ? await expectedPods(owners, recorder, budget, matching) : 0;
     const { status, notDeleted, recheckMs } = planBudget(budget, matching, scale, clock.now());
@@ -83,15 +83,15 @@ export function startDisruptionController(
     mutationCache.mutation(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
   }
 
-  const podsOf = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Stored<Pod>[] =>
+  const listPods = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Stored<Pod>[] =>
     spec?.selector ? pods.lister.list({ namespace, selector: spec.selector }) : [];
 
   const covers = ({ spec }: PodDisruptionBudget, pod: Pod) =>
     spec?.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels);
-  const budgetsOf = keysInNamespace(budgets.lister, covers);
+  const listBudgetKeys = keysInNamespace(budgets.lister, covers);
   controller.watch(budgets, selfKey);
-  controller.watch(pods, budgetsOf);
-  warnOfOverlappingBudgets(recorder, pods, budgetsOf);
+  controller.watch(pods, listBudgetKeys);
+  warnOfOverlappingBudgets(recorder, pods, listBudgetKeys);
   startStaleTargets(context, pods);
 }
 

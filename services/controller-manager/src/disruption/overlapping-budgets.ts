@@ -6,10 +6,10 @@ import type { KeysOf } from "@flotilla/controller";
 export function warnOfOverlappingBudgets(
   recorder: EventRecorder,
   pods: Informer<Pod>,
-  budgetsOf: KeysOf<Pod>,
+  listBudgetKeys: KeysOf<Pod>,
 ): void {
   const warn = (pod: Stored<Pod>) => {
-    const [chosen, ...more] = [...(budgetsOf(pod) ?? [])];
+    const [chosen, ...more] = [...(listBudgetKeys(pod) ?? [])];
     if (chosen === undefined || more.length === 0) return;
     const { namespace, name } = pod.metadata;
     const message = `Pod "${namespace}"/"${name}" matches multiple PodDisruptionBudgets.  Chose "${splitKey(chosen).name}" arbitrarily.`;

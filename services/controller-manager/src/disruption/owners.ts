@@ -49,7 +49,7 @@ export class OwnerScales {
      */
     const scales = new Map<string, number>();
     for (const { pod, owner } of owners.values()) {
-      const found = await this.scaleOf(owner, pod.metadata.namespace);
+      const found = await this.findScale(owner, pod.metadata.namespace);
       if (!found) {
         throw new Error(`found no controllers for pod ${JSON.stringify(pod.metadata.name)}`);
       }
@@ -58,17 +58,17 @@ export class OwnerScales {
     return { scale: [...scales.values()].reduce((sum, replicas) => sum + replicas, 0), unmanaged };
   }
 
-  private async scaleOf(
+  private async findScale(
     owner: OwnerReference,
     namespace: string,
   ): Promise<{ uid: string; replicas: number } | undefined> {
-    const cached = this.cachedOf(owner, namespace);
+    const cached = this.findCached(owner, namespace);
     if (cached) {
       return cached.metadata.uid === undefined
         ? undefined
         : { uid: cached.metadata.uid, replicas: cached.spec?.replicas ?? 1 };
     }
-    const type = this.scales.typeOf(owner.apiVersion, owner.kind);
+    const type = this.scales.findType(owner.apiVersion, owner.kind);
     if (!type) {
       throw new Error(
         `no matches for kind ${JSON.stringify(owner.kind)} in version ${JSON.stringify(owner.apiVersion)}`,
@@ -93,7 +93,7 @@ export class OwnerScales {
    * Returns the ReplicaSet, or the Deployment above it, from the cache. Most pods have such an
    * owner, so this saves a call.
    */
-  private cachedOf(owner: OwnerReference, namespace: string) {
+  private findCached(owner: OwnerReference, namespace: string) {
     if (!isOfType(owner, ReplicaSets)) return undefined;
     const set = this.replicaSets.lister.get(owner.name, namespace);
     if (set?.metadata.uid !== owner.uid) return undefined;

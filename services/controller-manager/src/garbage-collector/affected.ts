@@ -44,6 +44,6 @@ function waitingOwners(graph: DependencyGraph, item: Item | undefined): string[]
 const mayBeGarbage = (graph: DependencyGraph, item: Item): boolean =>
   !item.deleting &&
   item.owners.some((ref) => {
-    const owner = graph.ownerOf(item, ref);
+    const owner = graph.findOwner(item, ref);
     return !owner || waitsForDependents(owner);
   });

@@ -23,7 +23,7 @@ export function startGarbageCollector(
   const owners = new OwnerClassifier({
     client,
     graph,
-    typeOf: (apiVersion, kind) => objects.typeOf(apiVersion, kind),
+    findType: (apiVersion, kind) => objects.findType(apiVersion, kind),
   });
 
   const collector = startReconciler(context, [], {
@@ -33,7 +33,7 @@ export function startGarbageCollector(
       await objects.listed();
       const item = graph.get(uid);
       if (!item || signal.aborted) return;
-      const states = await owners.statesOf(item);
+      const states = await owners.listStates(item);
       const circular = waitsForDependents(item) ? graph.circularOwners(item) : [];
       const action = planItem(item, states, graph.dependents(uid), circular);
       if (action.kind === "collect") {

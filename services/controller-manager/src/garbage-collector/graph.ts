@@ -88,7 +88,7 @@ export class DependencyGraph {
   }
 
   /** Returns the owner to which a reference of `dependent` resolves, if it is known. */
-  ownerOf(dependent: Item, ref: OwnerReference): Item | undefined {
+  findOwner(dependent: Item, ref: OwnerReference): Item | undefined {
     const owner = this.items.get(ref.uid);
     return owner && resolvesTo(ref, dependent, owner) ? owner : undefined;
   }
@@ -96,7 +96,7 @@ export class DependencyGraph {
   /** Returns the items with a reference that resolves to no known owner. */
   withUnknownOwners(): Item[] {
     return [...this.items.values()].filter((item) =>
-      item.owners.some((ref) => !this.ownerOf(item, ref)),
+      item.owners.some((ref) => !this.findOwner(item, ref)),
     );
   }
 

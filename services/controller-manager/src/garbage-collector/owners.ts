@@ -20,7 +20,7 @@ export interface OwnerClassifierDeps {
   readonly client: ApiClient;
   readonly graph: DependencyGraph;
   /** Returns undefined if no such kind is known at present. */
-  readonly typeOf: (apiVersion: string, kind: string) => ResourceType<KubeObject> | undefined;
+  readonly findType: (apiVersion: string, kind: string) => ResourceType<KubeObject> | undefined;
 }
 
 /**
@@ -47,19 +47,19 @@ export class OwnerClassifier {
   }
 
   /** Returns the state of each owner that the object refers to. */
-  statesOf(item: Item): Promise<{ ref: OwnerReference; state: OwnerState }[]> {
+  listStates(item: Item): Promise<{ ref: OwnerReference; state: OwnerState }[]> {
     return Promise.all(
-      item.owners.map(async (ref) => ({ ref, state: await this.stateOf(item, ref) })),
+      item.owners.map(async (ref) => ({ ref, state: await this.getState(item, ref) })),
     );
   }
 
-  private async stateOf(item: Item, ref: OwnerReference): Promise<OwnerState> {
-    const known = this.deps.graph.ownerOf(item, ref);
+  private async getState(item: Item, ref: OwnerReference): Promise<OwnerState> {
+    const known = this.deps.graph.findOwner(item, ref);
     if (known) return stateOfExisting(known);
     if (this.deleted.has(`${ref.uid} `) || this.deleted.has(`${ref.uid} ${item.namespace ?? ""}`)) {
       return "absent";
     }
-    const type = this.deps.typeOf(ref.apiVersion, ref.kind);
+    const type = this.deps.findType(ref.apiVersion, ref.kind);
     // An owner of an unknown kind cannot be resolved, and neither can the namespaced owner of a
     // cluster-scoped object.
     if (!type || (type.namespaced && item.namespace === undefined)) return "solid";

@@ -46,7 +46,7 @@ export class Monitors {
   /**
    * Looks up the resource type of a kind. Returns undefined if no such kind is known at present.
    */
-  typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
+  findType(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
     return (
       findResourceType(apiVersion, kind) ??
       this.custom.find(apiVersion, kind) ??

@@ -43,7 +43,7 @@ export interface Measured {
    * Returns the resource of a referenced object, such as "ingresses.networking.k8s.io".
    * @throws Error if the kind is unknown
    */
-  resourceOf(apiVersion: string | undefined, kind: string): string;
+  getResource(apiVersion: string | undefined, kind: string): string;
 }
 
 export interface MetricResult {
@@ -199,13 +199,13 @@ async function resource(
     );
 
     const requests = getRequests(pods, name, container);
-    const ratioOf = (some: ReadonlyMap<string, number>) =>
+    const computeRatio = (some: ReadonlyMap<string, number>) =>
       computeUtilization(some, requests).percent / averageUtilization;
     // A pod without a value is assumed to use all that it requests, or even more if the target is
     // above that.
     const assumed = (pod: string) =>
       Math.trunc((requests.get(pod)! * Math.max(100, averageUtilization)) / 100);
-    const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
+    const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, computeRatio, assumed);
 
     const { percent, average } = computeUtilization(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };
@@ -240,13 +240,13 @@ async function podsMetric(
 
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.nowMs);
   const desired = quantityMilliValue(metricTarget.averageValue);
-  const ratioOf = (some: ReadonlyMap<string, number>) => computeAverage(some) / desired;
+  const computeRatio = (some: ReadonlyMap<string, number>) => computeAverage(some) / desired;
   const replicas = proposeFromPods(
     target.specReplicas,
     target.pods,
     groups,
     target.tolerance,
-    ratioOf,
+    computeRatio,
     () => desired,
   );
 
@@ -291,7 +291,7 @@ async function objectMetric(
       source.object(
         metric.name,
         namespace,
-        target.resourceOf(apiVersion, kind),
+        target.getResource(apiVersion, kind),
         name,
         metric.selector,
       ),

@@ -50,7 +50,7 @@ const isWithin = (ratio: number, { up, down }: Tolerance): boolean =>
 /**
  * Computes how many pods bring a metric to its target, like upstream's replica calculator. For pods
  * without a value, it assumes a usage that weakens the change but never reverses it.
- * @param ratioOf returns the ratio of the usage of some pods to the target
+ * @param computeRatio returns the ratio of the usage of some pods to the target
  * @param assumed returns the usage that a pod without a value is assumed to have, if the others
  *   would scale down
  */
@@ -59,7 +59,7 @@ export function proposeFromPods(
   pods: Pod[],
   groups: Groups,
   tolerance: Tolerance,
-  ratioOf: (values: ReadonlyMap<string, number>) => number,
+  computeRatio: (values: ReadonlyMap<string, number>) => number,
   assumed: (pod: string) => number,
 ): number {
   const values = new Map([...groups.counted].map(([name, { value }]) => [name, value]));
@@ -69,7 +69,7 @@ export function proposeFromPods(
   if (values.size === 0) {
     throw new Error("did not receive metrics for targeted pods (pods might be unready)");
   }
-  const ratio = ratioOf(values);
+  const ratio = computeRatio(values);
   const withUnready = groups.unready.length > 0 && ratio > 1;
   if (!withUnready && groups.missing.length === 0) {
     return isWithin(ratio, tolerance) ? current : Math.ceil(ratio * groups.ready);
@@ -78,7 +78,7 @@ export function proposeFromPods(
     if (ratio !== 1) values.set(name, ratio < 1 ? assumed(name) : 0);
   }
   if (withUnready) for (const name of groups.unready) values.set(name, 0);
-  const next = ratioOf(values);
+  const next = computeRatio(values);
   if (isWithin(next, tolerance) || (ratio < 1 && next > 1) || (ratio > 1 && next < 1)) {
     return current;
   }

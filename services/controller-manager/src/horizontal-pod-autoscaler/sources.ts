@@ -51,16 +51,16 @@ export class AutoscalerSources {
     autoscaler: Stored<HorizontalPodAutoscaler>,
     nowMs: number,
   ): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
-    const target = await this.targetOf(autoscaler).catch((error) => ({
+    const target = await this.getTarget(autoscaler).catch((error) => ({
       failure: (error as Error).message,
     }));
     if ("failure" in target || planByReplicaCount(autoscaler, getSize(target))) return { target };
     return { target, readings: await this.readMetrics(autoscaler, target.scale, nowMs) };
   }
 
-  private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
+  private async getTarget({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
     const { apiVersion = "", kind, name } = spec.scaleTargetRef;
-    const type = this.scales.typeOf(apiVersion, kind);
+    const type = this.scales.findType(apiVersion, kind);
     if (!type) {
       throw new Error(
         `no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`,
@@ -110,7 +110,7 @@ export class AutoscalerSources {
         initialDelayMs: this.settings.initialReadinessDelayMs,
       },
       nowMs,
-      resourceOf: (apiVersion, kind) => this.resourceOf(apiVersion, kind),
+      getResource: (apiVersion, kind) => this.getResource(apiVersion, kind),
     };
 
     const metrics = (autoscaler.spec.metrics ?? []).map((metric) =>
@@ -119,8 +119,8 @@ export class AutoscalerSources {
     return { kind: "measured", metrics: await Promise.all(metrics) };
   }
 
-  private resourceOf(apiVersion = "", kind: string): string {
-    const type = this.scales.typeOf(apiVersion, kind);
+  private getResource(apiVersion = "", kind: string): string {
+    const type = this.scales.findType(apiVersion, kind);
     if (!type) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
     return type.group === "" ? type.resource : `${type.resource}.${type.group}`;
   }

@@ -70,7 +70,7 @@ export function startJobController(
       const view = new JobView(
         job,
         await work.latest(claimed, current),
-        progress.streakOf(key),
+        progress.getStreak(key),
         clock.now(),
       );
 

@@ -63,9 +63,9 @@ export function startOrphanRelease(
       : undefined;
   };
   controller.watch(pods, orphan);
-  const orphansOf = (job: Stored<Job>) =>
+  const listOrphans = (job: Stored<Job>) =>
     listOwned(pods.lister, job.metadata)
       .map((pod) => orphan(pod))
       .filter((key) => key !== undefined);
-  controller.watch(jobs, orphansOf, { on: ["update", "delete"], changed: isFinished });
+  controller.watch(jobs, listOrphans, { on: ["update", "delete"], changed: isFinished });
 }

@@ -78,7 +78,7 @@ function pendingIndexes(view: JobView, count: number): number[] {
   const occupied = replacesOnlyFailed(job)
     ? [...active, ...pods.filter(isTerminatingActive)]
     : active;
-  const taken = succeededIndexes.union(view.indexesOf(occupied));
+  const taken = succeededIndexes.union(view.collectIndexes(occupied));
   return (failedIndexes ? taken.union(failedIndexes) : taken).missing(count, view.completions!);
 }
 

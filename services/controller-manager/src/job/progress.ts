@@ -35,7 +35,7 @@ export class JobProgress {
     return this.mutationCache.latest(cached);
   }
 
-  streakOf(key: string): FailureStreak {
+  getStreak(key: string): FailureStreak {
     return this.streaks.get(key) ?? NO_FAILURES;
   }
 

@@ -74,7 +74,7 @@ export class JobView {
       this.completions ?? 0,
     );
     this.succeededIndexes = this.indexed
-      ? this.countedIndexes.union(this.indexesOf(finished))
+      ? this.countedIndexes.union(this.collectIndexes(finished))
       : IndexSet.EMPTY;
 
     this.succeeded = this.indexed
@@ -89,7 +89,7 @@ export class JobView {
     if (!this.indexed || job.spec?.backoffLimitPerIndex === undefined) return;
     const known = IndexSet.parse(failedIndexes, this.completions ?? 0);
     this.failedIndexes = known.union(
-      this.indexesOf(failures.filter((pod) => this.failsIndex(pod))),
+      this.collectIndexes(failures.filter((pod) => this.failsIndex(pod))),
     );
     this.findAwaiting(failures, this.failedIndexes);
   }
@@ -98,7 +98,7 @@ export class JobView {
     return this.indexed ? completionIndex(pod, this.job) : undefined;
   }
 
-  indexesOf(pods: Pod[]): IndexSet {
+  collectIndexes(pods: Pod[]): IndexSet {
     return IndexSet.of(pods.map((pod) => this.indexOf(pod)).filter((index) => index !== undefined));
   }
 
@@ -117,7 +117,7 @@ export class JobView {
   }
 
   private findAwaiting(failures: Stored<Pod>[], failed: IndexSet): void {
-    const resolved = this.succeededIndexes.union(failed).union(this.indexesOf(this.active));
+    const resolved = this.succeededIndexes.union(failed).union(this.collectIndexes(this.active));
     const count = (pod: Pod) =>
       inheritedCount(pod, FAILURES) + inheritedCount(pod, IGNORED_FAILURES);
     for (const pod of failures) {

@@ -28,7 +28,7 @@ const briefly = { ...forever, key: "mine", tolerationSeconds: 3 };
 test("nodes with the label exclude-disruption don't count for the health of the cluster or their zone", () => {
   const excluded = (status: string) =>
     node(status, { "node.kubernetes.io/exclude-disruption": "" });
-  const taintOf = (...all: Node[]) => {
+  const getTaint = (...all: Node[]) => {
     const zones = new ZoneSizes();
     for (const each of all) zones.add(each);
     return decideEviction(
@@ -39,12 +39,12 @@ test("nodes with the label exclude-disruption don't count for the health of the 
       defaultConfig,
     ).taint;
   };
-  assert.equal(taintOf(node("Unknown"), excluded("True")), undefined);
+  assert.equal(getTaint(node("Unknown"), excluded("True")), undefined);
   assert.equal(
-    taintOf(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")),
+    getTaint(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")),
     UNREACHABLE,
   );
-  assert.equal(taintOf(excluded("Unknown")), UNREACHABLE);
+  assert.equal(getTaint(excluded("Unknown")), UNREACHABLE);
 });
 
 test("tolerationSeconds counts from when this process saw the taint, not from its timeAdded", () => {

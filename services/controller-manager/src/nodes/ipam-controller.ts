@@ -63,10 +63,10 @@ export function startNodeIpamController(
     },
   });
 
-  const podCidrsOf = ({ spec }: Node): IpRange[] =>
+  const listPodCidrs = ({ spec }: Node): IpRange[] =>
     (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(parseRange);
   const occupyNodeCidrs = (node: Stored<Node>) => {
-    const subnets = podCidrsOf(node);
+    const subnets = listPodCidrs(node);
     if (subnets.length === 0) return;
     subnets.forEach(occupy);
     assumed.delete(node.metadata.name);
@@ -77,7 +77,7 @@ export function startNodeIpamController(
     update: occupyNodeCidrs,
     delete: (node) => {
       const name = node.metadata.name;
-      const subnets = assumed.get(name) ?? podCidrsOf(node);
+      const subnets = assumed.get(name) ?? listPodCidrs(node);
       assumed.delete(name);
       subnets.forEach(release);
     },

@@ -28,7 +28,7 @@ export function startPersistentVolumeController(
     reconcile: async (name) => {
       const volume = sources.volume(name);
       if (!volume) return;
-      const claim = await sources.claimOf(volume);
+      const claim = await sources.findClaim(volume);
       const step = planVolume(volume, claim);
       if (step.kind === "sync-claim") {
         claimLoop.queue.add(claimRefKey(volume));
@@ -42,5 +42,5 @@ export function startPersistentVolumeController(
   claimLoop.watch(sources.volumes, (volume) => sources.claimsFor(volume));
   claimLoop.watch(sources.classes, (storageClass) => sources.claimsOfClass(storageClass));
   volumeLoop.watch(sources.volumes, selfKey);
-  volumeLoop.watch(sources.claims, (claim) => sources.volumesOf(claim));
+  volumeLoop.watch(sources.claims, (claim) => sources.listVolumes(claim));
 }

@@ -84,7 +84,7 @@ export class BindingSources {
    * Returns the claim to which the volume is bound. Before a volume is released, the claim is read
    * from the API server, since our cache may be stale.
    */
-  async claimOf(volume: PersistentVolume): Promise<PersistentVolumeClaim | undefined> {
+  async findClaim(volume: PersistentVolume): Promise<PersistentVolumeClaim | undefined> {
     const { name, namespace, uid } = volume.spec?.claimRef ?? {};
     if (!name || !uid) return undefined;
     const phase = volume.status?.phase;
@@ -98,7 +98,7 @@ export class BindingSources {
   }
 
   /** Returns the names of the volumes that are reserved for a claim. */
-  volumesOf({ metadata }: PersistentVolumeClaim): string[] {
+  listVolumes({ metadata }: PersistentVolumeClaim): string[] {
     return this.volumes.lister
       .byIndex("claimRef", objectKey(metadata))
       .map((volume) => volume.metadata.name);

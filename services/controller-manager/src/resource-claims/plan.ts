@@ -120,7 +120,7 @@ export function withoutProtection(claim: ResourceClaim): ResourceClaim {
  */
 export function planResourceClaim(
   claim: ResourceClaim,
-  podOf: (name: string) => Pod | undefined,
+  findPod: (name: string) => Pod | undefined,
 ): ResourceClaimStep {
   const { metadata, status } = claim;
 
@@ -131,7 +131,7 @@ export function planResourceClaim(
     uid,
   }: NonNullable<NonNullable<typeof status>["reservedFor"]>[number]) => {
     if (apiGroup || resource !== "pods") return true;
-    const pod = podOf(name);
+    const pod = findPod(name);
     return pod?.metadata.uid === uid && !isDone(pod);
   };
 
@@ -161,7 +161,7 @@ export function planResourceClaim(
   }
 
   const owner = getControllerRef(claim);
-  const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;
+  const pod = owner && isOfType(owner, Pods) ? findPod(owner.name) : undefined;
   const ownerDone = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);
   return ownerDone && !metadata.deletionTimestamp ? { kind: "delete" } : { kind: "none" };
 }

@@ -35,7 +35,7 @@ export function startLegacyTokenCleaner(
         nowMs,
         periodMs,
         trackedSince,
-        accountOf,
+        findAccount,
         isMounted,
       });
       for (const secret of plan.invalidate) {
@@ -57,7 +57,7 @@ export function startLegacyTokenCleaner(
     return since;
   }
 
-  function accountOf({ metadata }: Secret) {
+  function findAccount({ metadata }: Secret) {
     const {
       "kubernetes.io/service-account.name": name = "",
       "kubernetes.io/service-account.uid": uid,

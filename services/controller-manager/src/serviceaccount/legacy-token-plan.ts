@@ -21,7 +21,7 @@ interface PlanInputs {
   periodMs: number;
   /** The day since which the API servers record uses. */
   trackedSince: string;
-  accountOf(secret: Secret): ServiceAccount | undefined;
+  findAccount(secret: Secret): ServiceAccount | undefined;
   isMounted(secret: Secret): boolean;
 }
 
@@ -34,7 +34,7 @@ export function planLegacyTokens(
   secrets: readonly Secret[],
   inputs: PlanInputs,
 ): { invalidate: Secret[]; remove: Secret[] } {
-  const { nowMs, periodMs, trackedSince, accountOf, isMounted } = inputs;
+  const { nowMs, periodMs, trackedSince, findAccount, isMounted } = inputs;
   const plan = { invalidate: [] as Secret[], remove: [] as Secret[] };
   // Uses on the first day may have been missed.
   if (nowMs < Date.parse(trackedSince) + DAY_MS + periodMs) return plan;
@@ -54,7 +54,7 @@ export function planLegacyTokens(
     // If the label is malformed, it is unknown whether the token is in use.
     if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= formatDay(limitMs))) continue;
     if (
-      !accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) ||
+      !findAccount(secret)?.secrets?.some(({ name }) => name === metadata.name) ||
       isMounted(secret)
     ) {
       continue;

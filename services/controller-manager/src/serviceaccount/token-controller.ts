@@ -40,7 +40,7 @@ export function startServiceAccountTokenController(
       if (!secret && last) await removeSecretReference(last);
       deleted.delete(key);
       if (!secret || secret.type !== TYPE || secret.metadata.deletionTimestamp) return;
-      const account = await accountOf(secret);
+      const account = await findAccount(secret);
       const uid = secret.metadata.annotations?.[UID];
       if (!account || (uid && uid !== account.metadata.uid)) {
         await tolerateNotFound(
@@ -56,7 +56,7 @@ export function startServiceAccountTokenController(
    * Returns the secret's service account. If the cache lacks it or has an earlier one with the same
    * name, it is read from the API server, since the cache may be stale.
    */
-  async function accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
+  async function findAccount(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const name = secret.metadata.annotations?.[NAME] ?? "";
     const { namespace } = secret.metadata;
     const known = accounts.lister.get(name, namespace);
@@ -83,12 +83,12 @@ export function startServiceAccountTokenController(
     },
   });
   controller.watch(secrets, (secret) => (secret.type === TYPE ? selfKey(secret) : undefined));
-  const tokensOf = keysInNamespace(
+  const listTokenKeys = keysInNamespace(
     secrets.lister,
     ({ type, metadata }, account: ServiceAccount) =>
       type === TYPE && metadata.annotations?.[NAME] === account.metadata.name,
   );
-  controller.watch(accounts, tokensOf, { on: ["add", "delete"] });
+  controller.watch(accounts, listTokenKeys, { on: ["add", "delete"] });
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

@@ -35,7 +35,7 @@ export function startEndpointSliceController(
   const triggers = new TriggerTimeTracker();
   const recorder = context.recorder("endpoint-slice-controller");
   const failures = new FailedWrites();
-  const nodeOf = (name: string) => nodes.lister.get(name);
+  const findNode = (name: string) => nodes.lister.get(name);
   /**
    * Services with a pod whose node is missing. It may only be late in the cache, or register again.
    */
@@ -60,7 +60,7 @@ export function startEndpointSliceController(
       const selected = selectedPods(service, pods);
       const changedAt = triggers.since(key, service, selected);
 
-      const stranded = strandedPods(service, selected, nodeOf);
+      const stranded = strandedPods(service, selected, findNode);
       if (stranded.length > 0) {
         awaitingNodes.add(key);
         recorder.event(service, "Warning", FAILED, strandedMessage(key, stranded));
@@ -69,7 +69,7 @@ export function startEndpointSliceController(
       }
 
       const placed = selected.filter((pod) => !stranded.includes(pod));
-      const groups = groupsOfService(service, placed, nodeOf);
+      const groups = groupsOfService(service, placed, findNode);
       const existing = slices.lister
         .byIndex("service", key)
         .filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);

@@ -35,11 +35,11 @@ const ZONE = "topology.kubernetes.io/zone";
 export function strandedPods(
   service: Service,
   pods: Pod[],
-  nodeOf: (name: string) => Node | undefined,
+  findNode: (name: string) => Node | undefined,
 ): Pod[] {
   if (service.spec?.publishNotReadyAddresses) return [];
   return pods.filter(
-    (pod) => hasAddress(pod, { includeTerminating: true }) && !nodeOf(pod.spec?.nodeName ?? ""),
+    (pod) => hasAddress(pod, { includeTerminating: true }) && !findNode(pod.spec?.nodeName ?? ""),
   );
 }
 
@@ -49,7 +49,7 @@ export function strandedPods(
 export function groupsOfService(
   service: Service,
   pods: Pod[],
-  nodeOf: (name: string) => Node | undefined,
+  findNode: (name: string) => Node | undefined,
 ): EndpointGroup[] {
   return getFamilies(service).flatMap((addressType) => {
     const groups = new Map<string, EndpointGroup>();
@@ -60,7 +60,7 @@ export function groupsOfService(
       const key = JSON.stringify(ports);
       const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
       groups.set(key, group);
-      group.endpoints.push(buildEndpoint(service, pod, ip, nodeOf));
+      group.endpoints.push(buildEndpoint(service, pod, ip, findNode));
     }
     return groups.size > 0 ? [...groups.values()] : [{ addressType, ports: [], endpoints: [] }];
   });
@@ -79,13 +79,13 @@ function buildEndpoint(
   service: Service,
   pod: Pod,
   ip: string,
-  nodeOf: (name: string) => Node | undefined,
+  findNode: (name: string) => Node | undefined,
 ): SliceEndpoint {
   const serving = isPodReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const ready = service.spec?.publishNotReadyAddresses === true || (serving && !terminating);
   const hostname = podHostname(service, pod);
-  const zone = nodeOf(pod.spec?.nodeName ?? "")?.metadata.labels?.[ZONE];
+  const zone = findNode(pod.spec?.nodeName ?? "")?.metadata.labels?.[ZONE];
   const hints = ready ? hintsFor(service, pod.spec?.nodeName, zone) : undefined;
   return {
     addresses: [canonical(ip)],

@@ -82,14 +82,14 @@ export class PodControl {
     key: string,
     owner: Owner,
     count: number,
-    podOf: (index: number) => Pod,
+    buildPod: (index: number) => Pod,
   ): Promise<{ created: number; error?: unknown }> {
     this.expectations.expectCreations(key, count);
     let attempted = 0;
     const { done, error } = await slowStart(count, async (index) => {
       attempted++;
       try {
-        await this.createOne(owner, podOf(index));
+        await this.createOne(owner, buildPod(index));
       } catch (error) {
         this.expectations.creationObserved(key);
         // The namespace is being deleted together with the owner, so this is not an error.

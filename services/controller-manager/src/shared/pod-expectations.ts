@@ -18,7 +18,7 @@ export function observePods(
   type: ResourceType<unknown>,
   expectations: ControllerExpectations,
 ): void {
-  const ownerOf = ({ metadata }: Pod) => {
+  const findOwner = ({ metadata }: Pod) => {
     const owner = getControllerRef({ metadata });
     return owner && isOfType(owner, type)
       ? objectKey({ namespace: metadata.namespace, name: owner.name })
@@ -26,13 +26,13 @@ export function observePods(
   };
 
   const observeDeletion = (pod: Stored<Pod>) => {
-    const owner = ownerOf(pod);
+    const owner = findOwner(pod);
     if (owner) expectations.deletionObserved(owner, pod.metadata.uid);
   };
 
   pods.subscribe({
     add: (pod) => {
-      const owner = ownerOf(pod);
+      const owner = findOwner(pod);
       if (owner) expectations.creationObserved(owner);
       if (pod.metadata.deletionTimestamp !== undefined) observeDeletion(pod);
     },

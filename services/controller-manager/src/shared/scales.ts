@@ -32,7 +32,7 @@ export class Scales {
    * Finds the type of a kind. If the API version is not served, another version of its group is
    * used.
    */
-  typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
+  findType(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
     const sibling = () => ALL_TYPES.find((type) => isOfType({ apiVersion, kind }, type));
     return findResourceType(apiVersion, kind) ?? sibling() ?? this.custom.find(apiVersion, kind);
   }

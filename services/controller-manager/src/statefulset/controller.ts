@@ -66,12 +66,12 @@ export function startStatefulSetController(
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
 
       const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
-      const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
+      const findClaim = (claimName: string) => claims.lister.get(claimName, namespace);
       const nowMs = clock.now();
       const plan = planStatefulSet({
         set,
         pods: owned,
-        claim: claimOf,
+        claim: findClaim,
         current,
         update,
         nowMs,

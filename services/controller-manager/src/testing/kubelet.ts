@@ -10,7 +10,7 @@ export async function serve(
   api: FakeApiClient,
   clock: Clock,
   isHealthy: (pod: Pod) => boolean = () => true,
-  nodeOf: (pod: Pod) => string = () => "n",
+  getNode: (pod: Pod) => string = () => "n",
 ): Promise<void> {
   for (const pod of api.all(Pods)) {
     const { name, namespace } = pod.metadata;
@@ -21,7 +21,7 @@ export async function serve(
         Pods,
         name,
         "binding",
-        { target: { name: nodeOf(pod) } },
+        { target: { name: getNode(pod) } },
         { namespace },
       );
     } else if (!isPodTerminal(pod) && isPodReady(pod) !== isHealthy(pod)) {

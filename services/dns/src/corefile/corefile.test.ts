@@ -59,8 +59,8 @@ consul.local:53 {  # a stub domain
   );
   assert.deepEqual(servers[1]!.forwards[0]!.servers, ["10.150.0.1:53"]);
 
-  const zoneOf = (name: string) => serverFor(servers, name)!.zones[0];
-  assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(zoneOf), [
+  const getZone = (name: string) => serverFor(servers, name)!.zones[0];
+  assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(getZone), [
     "consul.local",
     "consul.local",
     "",

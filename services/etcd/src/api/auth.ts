@@ -33,20 +33,20 @@ export function serveAuth(router: Router, c: ApiContext): void {
   ) => router.unary(`/etcdserverpb.Auth/${name}`, withAuthentication(c, run));
 
   /**
-   * Defines a method that changes something: `commandOf` turns its request into the command for the
-   * log.
+   * Defines a method that changes something: `buildCommand` turns its request into the command for
+   * the log.
    */
   const change = (
     name: string,
     response: Response,
-    commandOf: (request: Buffer) => AuthCommand | Promise<AuthCommand>,
+    buildCommand: (request: Buffer) => AuthCommand | Promise<AuthCommand>,
   ) =>
     method(name, async (request, call, authInfo) => {
       await proposeAsync(
         c,
         authInfo,
         "auth",
-        Buffer.from(JSON.stringify(await commandOf(request))),
+        Buffer.from(JSON.stringify(await buildCommand(request))),
       );
       reply(c, call, response, {});
     });

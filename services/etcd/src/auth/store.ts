@@ -189,14 +189,16 @@ export class AuthStore {
     if (authInfo.revision === 0) throw rpcError("userEmpty");
     if (authInfo.revision < this.revision) throw rpcError("authOldRevision");
     if (this.isRoot(authInfo.user)) return;
-    if (!covers(this.permissionsOf(authInfo.user)[what], range)) throw rpcError("permissionDenied");
+    if (!covers(this.getPermissions(authInfo.user)[what], range)) {
+      throw rpcError("permissionDenied");
+    }
   }
 
   private isRoot(name: string): boolean {
     return this.users.get(name)?.roles.includes(ROOT) ?? false;
   }
 
-  private permissionsOf(name: string): RangePermissions {
+  private getPermissions(name: string): RangePermissions {
     let merged = this.permissionCache.get(name);
     if (!merged) {
       const roles = this.users.get(name)?.roles ?? [];

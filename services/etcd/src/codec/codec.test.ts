@@ -137,17 +137,17 @@ test("the entries of a message don't keep the rest of what was read from the con
     { ...MESSAGES[2]!, entries: [{ ...entry, data: Buffer.alloc(10_000, 1) }] } as Message,
   ]);
   const message = w.finish();
-  const memoryOf = (bytes: Buffer) => {
+  const getBackingBuffer = (bytes: Buffer) => {
     const [append] = readBatch(bytes);
     assert(append?.type === "append");
     return append.entries[0]!.data.buffer;
   };
   const read = Buffer.alloc(64 << 10);
   read.set(message, 100);
-  assert.notEqual(memoryOf(read.subarray(100, 100 + message.length)), read.buffer);
+  assert.notEqual(getBackingBuffer(read.subarray(100, 100 + message.length)), read.buffer);
   const standalone = Buffer.from(new Uint8Array(message).buffer);
   assert.equal(
-    memoryOf(standalone),
+    getBackingBuffer(standalone),
     standalone.buffer,
     "a message with its own memory isn't copied",
   );

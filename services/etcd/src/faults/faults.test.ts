@@ -140,7 +140,7 @@ function through(fault: Partial<LinkFault>, direction: "in" | "out" = "out", see
   const network = new NetworkFaults(faults, {
     clock,
     random: seededRandom(seed),
-    nameOf: (id) => (id === 0xa ? "m1" : undefined),
+    findName: (id) => (id === 0xa ? "m1" : undefined),
   });
   const got: number[] = [];
   for (let n = 0; n < 100; n++) {

@@ -23,10 +23,10 @@ export interface Injection {
   readonly clock: Clock;
   readonly disk: Disk;
   /**
-   * Wraps the sending side. `nameOf` maps a member's id to its name, because faults name the
+   * Wraps the sending side. `findName` maps a member's id to its name, because faults name the
    * members that they apply to.
    */
-  transport(inner: PeerTransport, nameOf: (id: NodeId) => string | undefined): PeerTransport;
+  transport(inner: PeerTransport, findName: (id: NodeId) => string | undefined): PeerTransport;
   /** Passes received messages on to `step`, unless a fault drops or delays them. */
   receive(from: NodeId, messages: readonly Message[], step: Step): void;
   /** Returns whether calls from this member get through. */
@@ -49,8 +49,8 @@ export function withFaults(deps: MemberIoDeps, faults = new Faults()): Injection
   return {
     clock: skewedClock(deps.clock, faults),
     disk: faultyDisk(deps.disk, faults, deps),
-    transport(inner, nameOf) {
-      network = new NetworkFaults(faults, { ...deps, nameOf });
+    transport(inner, findName) {
+      network = new NetworkFaults(faults, { ...deps, findName });
       return faultyTransport(inner, network);
     },
     receive: (from, messages, step) =>

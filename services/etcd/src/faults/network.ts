@@ -7,7 +7,7 @@ export interface NetworkFaultDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Returns a member's name, because faults name the members that they apply to. */
-  readonly nameOf: (id: NodeId) => string | undefined;
+  readonly findName: (id: NodeId) => string | undefined;
 }
 
 /** Limits the delayed messages. Further ones are lost, as in a router with a full queue. */
@@ -57,7 +57,7 @@ export class NetworkFaults {
   private matching(direction: "in" | "out", peer: NodeId): readonly LinkFault[] {
     const { network } = this.faults.current;
     if (network.length === 0) return network;
-    const names = ["", peer.toString(16), this.deps.nameOf(peer)];
+    const names = ["", peer.toString(16), this.deps.findName(peer)];
     return network.filter((f) => includes(f.direction, direction) && names.includes(f.peer));
   }
 

@@ -103,8 +103,8 @@ export class RaftTrace {
   }
 
   /** Returns the records whose `sequence` is greater than this one, oldest first. */
-  after(sequence: number, nameOf: (id: NodeId) => string): RaftRecord[] {
-    const name = (id: NodeId) => (id === NONE ? "" : nameOf(id));
+  after(sequence: number, getName: (id: NodeId) => string): RaftRecord[] {
+    const name = (id: NodeId) => (id === NONE ? "" : getName(id));
     return this.records
       .filter((record) => record.sequence > sequence)
       .map((record) => ({

@@ -148,8 +148,11 @@ export class Replica {
    * the voters.
    */
   traceAfter(sequence: number): Pick<RoleReply, "trace" | "voters"> {
-    const nameOf = (id: NodeId) => this.stateMachine.members.get(id)?.name || id.toString(16);
-    return { trace: this.trace.after(sequence, nameOf), voters: this.node.conf.voters.map(nameOf) };
+    const getName = (id: NodeId) => this.stateMachine.members.get(id)?.name || id.toString(16);
+    return {
+      trace: this.trace.after(sequence, getName),
+      voters: this.node.conf.voters.map(getName),
+    };
   }
 
   /** Replicates a command. `done` is called when it has been applied here or has failed. */

@@ -280,7 +280,7 @@ export class SimMember {
         leaderChanged: (leader) =>
           simulator.note(
             this.name,
-            `follows ${this.nameOf(leader)} in term ${member.replica.node.term}`,
+            `follows ${this.getName(leader)} in term ${member.replica.node.term}`,
           ),
         tuning: { rules: options.rules, maxLogEntries: this.limits.maxLogEntries },
       },
@@ -309,7 +309,7 @@ export class SimMember {
     member.start();
   }
 
-  private nameOf(id: number): string {
+  private getName(id: number): string {
     return id === 0
       ? "no leader"
       : (this.running?.replica.stateMachine.members.get(id)?.name ?? String(id));

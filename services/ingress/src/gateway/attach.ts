@@ -46,7 +46,7 @@ export interface AttachInput {
   kind: string;
   parent: ParentReference;
   /** Returns the labels of a namespace. */
-  labelsOf(namespace: string): Record<string, string>;
+  getLabels(namespace: string): Record<string, string>;
 }
 
 /**
@@ -91,7 +91,7 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
 
 function allowsNamespace(
   { allowedRoutes }: GatewayListener,
-  { gateway, route, labelsOf }: AttachInput,
+  { gateway, route, getLabels }: AttachInput,
 ): boolean {
   const { from = "Same", selector } = allowedRoutes?.namespaces ?? {};
   if (from === "All") return true;
@@ -99,6 +99,6 @@ function allowsNamespace(
   return (
     from === "Selector" &&
     selector !== undefined &&
-    matchesLabelSelector(selector, labelsOf(route.metadata.namespace!))
+    matchesLabelSelector(selector, getLabels(route.metadata.namespace!))
   );
 }

@@ -28,7 +28,7 @@ export interface GatewayInput {
   grpcRoutes: readonly GrpcRoute[];
   grants: readonly ReferenceGrant[];
   sources: Sources;
-  labelsOf(namespace: string): Record<string, string>;
+  getLabels(namespace: string): Record<string, string>;
   /**
    * Maps a Gateway port to the proxy's container port. Undefined until the Gateway's Service
    * exists.
@@ -278,7 +278,7 @@ function attachRoute(
       route,
       kind,
       parent,
-      labelsOf: input.labelsOf,
+      getLabels: input.getLabels,
     });
 
     if (Array.isArray(found)) {

@@ -98,9 +98,9 @@ export class GatewayController {
       grpcRoutes: all(GrpcRoutes),
       grants: all(ReferenceGrants),
       sources,
-      labelsOf: (namespace) =>
+      getLabels: (namespace) =>
         informers.informer(Namespaces).lister.get(namespace)?.metadata.labels ?? {},
-      podPort: (gateway, port) => getPodPort(this.serviceOf(gateway), port),
+      podPort: (gateway, port) => getPodPort(this.findService(gateway), port),
       checkCertificate,
     });
     for (const gateway of this.compiled.gateways.keys()) {
@@ -142,7 +142,7 @@ export class GatewayController {
     return found?.spec.controllerName === BUILTIN_GATEWAY_CONTROLLER;
   }
 
-  private serviceOf(gateway: Gateway): Service | undefined {
+  private findService(gateway: Gateway): Service | undefined {
     return this.services.lister.byIndex(BY_GATEWAY, getObjectKey(gateway))[0];
   }
 
@@ -214,7 +214,7 @@ export class GatewayController {
       return;
     }
     const proxy = sources.service(this.proxy);
-    const existing = this.serviceOf(gateway);
+    const existing = this.findService(gateway);
     const service = proxy && planService(gateway, proxy, existing, this.gatewayServices());
     if (service) {
       await (existing ? client.update(Services, service) : client.create(Services, service));

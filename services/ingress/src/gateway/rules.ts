@@ -178,10 +178,10 @@ const anchored = (text: string): Pattern => new Pattern(`^(?:${text})$`);
 
 const values = (
   conditions: readonly ValueCondition[] = [],
-  nameOf = (name: string) => name,
+  getName = (name: string) => name,
 ): ValueMatch[] =>
   conditions.map(({ type, name, value }) => ({
-    name: nameOf(name),
+    name: getName(name),
     value: type === "RegularExpression" ? anchored(value) : value,
   }));
 

@@ -11,11 +11,11 @@ const UNHEALTHY_MS = 5_000;
 export class Balancer {
   private readonly nextIndex = new WeakMap<readonly string[], number>();
   private readonly unhealthy = new Map<string, number>();
-  private readonly endpointsOf: EndpointsOf;
+  private readonly listEndpoints: EndpointsOf;
   private readonly clock: Clock;
 
-  constructor(endpointsOf: EndpointsOf, clock: Clock) {
-    this.endpointsOf = endpointsOf;
+  constructor(listEndpoints: EndpointsOf, clock: Clock) {
+    this.listEndpoints = listEndpoints;
     this.clock = clock;
   }
 
@@ -24,7 +24,7 @@ export class Balancer {
    * @param preferred moves a matching endpoint to the front, unless it failed recently
    */
   order(target: Target, preferred?: (address: string) => boolean): readonly string[] {
-    const all = this.endpointsOf(target);
+    const all = this.listEndpoints(target);
     if (all.length <= 1) return all;
     const start = this.nextIndex.get(all) ?? 0;
     this.nextIndex.set(all, (start + 1) % all.length);
@@ -38,7 +38,7 @@ export class Balancer {
 
   /** Whether the target has any endpoint. */
   has(target: Target): boolean {
-    return this.endpointsOf(target).length > 0;
+    return this.listEndpoints(target).length > 0;
   }
 
   failed(address: string): void {

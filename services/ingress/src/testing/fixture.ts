@@ -168,7 +168,7 @@ export class IngressFixture {
   }
 
   port(tls = false): number {
-    return this.controller.portOf(tls ? -1 : 0);
+    return this.controller.getPort(tls ? -1 : 0);
   }
 
   async request({

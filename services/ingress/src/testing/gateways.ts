@@ -63,7 +63,7 @@ export function compile(input: Partial<GatewayInput>) {
           : ({ metadata: {}, spec: { ports: [{ port: 8080 }] } } as Service),
       secret: () => undefined,
     },
-    labelsOf: () => ({}),
+    getLabels: () => ({}),
     podPort: (_, port) => 20_000 + port,
     checkCertificate: () => {},
     ...input,

@@ -52,7 +52,7 @@ for (const [name, steps] of Object.entries(CASES)) {
       const compiled = new Map(
         NODES.map((node) => [node, compile(inputs, { node, nodes: [], services: [] })]),
       );
-      const nodeOf = (ip: string) => compiled.get(model.podAt(ip)!.node)!;
+      const getNode = (ip: string) => compiled.get(model.podAt(ip)!.node)!;
 
       for (const from of NAMES) {
         for (const to of NAMES) {
@@ -71,8 +71,8 @@ for (const [name, steps] of Object.entries(CASES)) {
           );
 
           const kernel =
-            rulesAllow(nodeOf(connection.client), "egress", connection) &&
-            rulesAllow(nodeOf(connection.server), "ingress", connection);
+            rulesAllow(getNode(connection.client), "egress", connection) &&
+            rulesAllow(getNode(connection.server), "ingress", connection);
           assert.equal(kernel, expectsAllowed(step, from, to), `${what}, by the nodes' rules`);
         }
       }

@@ -37,7 +37,7 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
   const chains = new Map<string, readonly Grant[]>();
   const local = inputs.pods.filter((pod) => pod.node === context.node);
 
-  const chainsOf = (direction: Direction): Map<string, string> => {
+  const buildChains = (direction: Direction): Map<string, string> => {
     const found = new Map<string, string>();
     for (const pod of local) {
       const allowed = grants.of(pod, direction);
@@ -49,8 +49,8 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
     return found;
   };
 
-  const ingress = chainsOf("ingress");
-  const egress = chainsOf("egress");
+  const ingress = buildChains("ingress");
+  const egress = buildChains("egress");
   const services = compileServices(context.services, {
     model,
     grants,

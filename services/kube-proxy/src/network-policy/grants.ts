@@ -49,7 +49,7 @@ export class Grants {
   }
 
   private compute(pod: PodInfo, direction: Direction): Grant[] | undefined {
-    const policies = this.model.policiesOf(pod, direction);
+    const policies = this.model.listPolicies(pod, direction);
     if (policies.length === 0) return undefined;
     const grants = policies.flatMap((policy) =>
       (policy[direction] ?? []).flatMap(({ peers, ports }) =>

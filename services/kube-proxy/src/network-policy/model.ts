@@ -34,7 +34,7 @@ export class PolicyModel {
    * Returns the policies that isolate a pod in a direction. If there are none, all connections in
    * that direction are allowed.
    */
-  policiesOf(pod: PodInfo, direction: Direction): readonly Policy[] {
+  listPolicies(pod: PodInfo, direction: Direction): readonly Policy[] {
     let known = this.isolating.get(pod);
     if (!known) {
       const selecting = this.inputs.policies.filter(
@@ -60,7 +60,7 @@ export class PolicyModel {
         ? [connection.server, connection.client]
         : [connection.client, connection.server];
     const pod = this.podAt(subject);
-    const policies = pod ? this.policiesOf(pod, direction) : [];
+    const policies = pod ? this.listPolicies(pod, direction) : [];
     if (policies.length === 0) return true;
     return policies.some((policy) =>
       policy[direction]?.some((rule) => this.ruleAllows(rule, other, connection)),

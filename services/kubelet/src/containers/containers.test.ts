@@ -72,14 +72,14 @@ test("a pod's hostname and hosts file contain its names and aliases", () => {
 });
 
 test("the runtime sets no hostname for a pod in the node's network", () => {
-  const nameOf = (settings: object) =>
+  const getName = (settings: object) =>
     kernelHostname(pod(settings), getHostname(pod(settings), "n1", "cluster.local"));
-  assert.equal(nameOf({}), "web");
+  assert.equal(getName({}), "web");
   assert.equal(
-    nameOf({ subdomain: "sub", setHostnameAsFQDN: true }),
+    getName({ subdomain: "sub", setHostnameAsFQDN: true }),
     "web.sub.shop.svc.cluster.local",
   );
-  assert.equal(nameOf({ hostNetwork: true }), "");
+  assert.equal(getName({ hostNetwork: true }), "");
 });
 
 test("a pod's sandbox includes the host ports of sidecars and the privileges of init containers", () => {
@@ -188,24 +188,24 @@ test("the default seccomp profile applies to a pod that names none", () => {
     users: undefined,
     defaultSeccomp,
   };
-  const profileOf = (securityContext: object) =>
+  const getProfile = (securityContext: object) =>
     containerSecurity(pod({ securityContext }), { name: "c" }, setting).seccomp?.profileType;
 
-  assert.equal(profileOf({}), SecurityProfile_ProfileType.RuntimeDefault);
+  assert.equal(getProfile({}), SecurityProfile_ProfileType.RuntimeDefault);
   assert.equal(
-    profileOf({ seccompProfile: { type: "Unconfined" } }),
+    getProfile({ seccompProfile: { type: "Unconfined" } }),
     SecurityProfile_ProfileType.Unconfined,
   );
 });
 
 test("root is named as the user if the pod only chooses groups, and the image has no user", () => {
-  const userOf = (securityContext: object, image?: object) => {
+  const getUser = (securityContext: object, image?: object) => {
     const setting = { image: image as never, targetId: "", seccompRoot: "/s", users: undefined };
     return containerSecurity(pod({ securityContext }), { name: "c" }, setting).runAsUser?.value;
   };
   assert.deepEqual(
-    [userOf({ runAsGroup: 5 }), userOf({ supplementalGroupsPolicy: "Strict" })],
+    [getUser({ runAsGroup: 5 }), getUser({ supplementalGroupsPolicy: "Strict" })],
     [0, 0],
   );
-  assert.equal(userOf({ runAsGroup: 5 }, { username: "web" }), undefined);
+  assert.equal(getUser({ runAsGroup: 5 }, { username: "web" }), undefined);
 });

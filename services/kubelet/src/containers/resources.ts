@@ -101,11 +101,11 @@ export function oomScoreAdj(pod: Pod, container: Container, memoryBytes: number)
     case "BestEffort":
       return 1000;
     case "Burstable": {
-      const requestOf = (one: Container) => bytes(one.resources?.requests?.["memory"]);
+      const getRequest = (one: Container) => bytes(one.resources?.requests?.["memory"]);
       // A sidecar lives at least as long as the containers that need it, so it is protected like
       // the least protected of them.
-      const smallest = isSidecar(container) ? Math.min(...pod.spec.containers.map(requestOf)) : 0;
-      const request = Math.max(requestOf(container), smallest) + sharedRequestBytes(pod);
+      const smallest = isSidecar(container) ? Math.min(...pod.spec.containers.map(getRequest)) : 0;
+      const request = Math.max(getRequest(container), smallest) + sharedRequestBytes(pod);
       return Math.min(999, Math.max(3, 1000 - Math.floor((1000 * request) / memoryBytes)));
     }
   }

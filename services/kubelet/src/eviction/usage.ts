@@ -59,7 +59,7 @@ export async function memoryUsage(
 export async function processUsage(
   deps: Pick<WorkerDeps, "podCache" | "runtime">,
   pods: readonly Pod[],
-  cgroupOf: HostStats["cgroup"],
+  readCgroup: HostStats["cgroup"],
 ): Promise<EvictionCandidate[]> {
   const usages = await memoryUsage(deps, pods);
   for (const usage of usages) {
@@ -68,7 +68,7 @@ export async function processUsage(
       const main =
         state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
       if (main) {
-        usage.processes = (usage.processes ?? 0) + ((await cgroupOf(main, id))?.processes ?? 0);
+        usage.processes = (usage.processes ?? 0) + ((await readCgroup(main, id))?.processes ?? 0);
       }
     }
   }

@@ -58,15 +58,15 @@ export async function startHollowNodes(
     clock,
     random,
     log,
-    client: connections.clientOf("hollow-nodes"),
+    client: connections.getClient("hollow-nodes"),
   });
   sharedInformers.start(stopped.signal);
 
   const fleet = new Fleet({
     clock,
     random,
-    logOf: nodeLoggers(clock, log),
-    clientOf: connections.clientOf,
+    getLog: nodeLoggers(clock, log),
+    getClient: connections.getClient,
     window: new RequestWindow(MAX_REQUESTS_IN_FLIGHT),
     sharedInformers,
     server: { address: listen.address, port: server.port },

@@ -23,7 +23,7 @@ export interface Connections {
   /**
    * Returns a client that acts as this node, so that the Node authorizer and NodeRestriction apply.
    */
-  clientOf(node: string): ApiClient;
+  getClient(node: string): ApiClient;
   close(): void;
 }
 
@@ -52,7 +52,7 @@ export function connect(
   let clients = 0;
 
   return {
-    clientOf(node) {
+    getClient(node) {
       const impersonate = { user: `system:node:${node}`, group: "system:nodes" };
       const servers = pools[clients++ % pools.length];
       return createClient(

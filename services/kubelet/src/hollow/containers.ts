@@ -40,11 +40,11 @@ export function runTimeMs(pod: Pod, container: string): number {
  */
 export const hollowContainers = (
   time: RuntimeTime,
-  podOf: (uid: string) => Pod | undefined,
+  findPod: (uid: string) => Pod | undefined,
 ): ContainerBackend => ({
   images: ALL_IMAGES,
   run({ config: { labels } }, exited) {
-    const pod = podOf(labels[LABEL.podUid]!);
+    const pod = findPod(labels[LABEL.podUid]!);
     const runMs = pod ? runTimeMs(pod, labels[LABEL.containerName]!) : Number.POSITIVE_INFINITY;
     const isValid = runMs >= 0;
     const timer =

@@ -26,8 +26,8 @@ async function setUp(t: TestContext) {
   const fleet = new Fleet({
     clock,
     random,
-    logOf: () => log,
-    clientOf: () => client,
+    getLog: () => log,
+    getClient: () => client,
     window,
     sharedInformers,
     server,
@@ -59,11 +59,11 @@ async function setUp(t: TestContext) {
       metadata: { name, namespace: "default", ...metadata },
       spec: { nodeName, containers: [{ name: "c", image: "nginx:1" }], ...spec },
     });
-  const statusOf = async (name: string) =>
+  const getStatus = async (name: string) =>
     (await client.get(Pods, name, { namespace: "default" })).status!;
   const renewed = async (name: string) =>
     (await client.get(Leases, name, { namespace: "kube-node-lease" })).spec?.renewTime;
-  return { run, client, fleet, apply, addPod, statusOf, renewed };
+  return { run, client, fleet, apply, addPod, getStatus, renewed };
 }
 
 test("nodes register with the settings of their pool, and then only renew their leases", async (t) => {
@@ -87,7 +87,7 @@ test("nodes register with the settings of their pool, and then only renew their 
 });
 
 test("a pod is running after one write, and init containers and pods with a run time complete", async (t) => {
-  const { run, client, addPod, statusOf } = await setUp(t);
+  const { run, client, addPod, getStatus } = await setUp(t);
   await addPod("web", "hollow-1", {
     spec: {
       securityContext: { runAsNonRoot: true },
@@ -95,7 +95,7 @@ test("a pod is running after one write, and init containers and pods with a run 
     },
   });
   await run(1000);
-  assert.equal((await statusOf("web")).phase, "Running");
+  assert.equal((await getStatus("web")).phase, "Running");
   assert.equal(client.writes("pods").filter(({ verb }) => verb === "patch").length, 1);
   const metadata = { annotations: { "flotilla.dev/run-time": "4s" } };
   const containers = (name: string) => [{ name, image: "busybox:1" }];
@@ -104,9 +104,9 @@ test("a pod is running after one write, and init containers and pods with a run 
     spec: { restartPolicy: "Never", initContainers: containers("i"), containers: containers("c") },
   });
   await run(3000);
-  assert.equal((await statusOf("batch")).phase, "Running");
+  assert.equal((await getStatus("batch")).phase, "Running");
   await run(3000);
-  assert.equal((await statusOf("batch")).phase, "Succeeded");
+  assert.equal((await getStatus("batch")).phase, "Succeeded");
 });
 
 for (const [fault, restarts] of [
@@ -115,7 +115,7 @@ for (const [fault, restarts] of [
   ["down", 1],
 ] as const) {
   test(`a node that is ${fault} renews no lease and sees no pod, and catches up afterward`, async (t) => {
-    const { run, client, apply, addPod, statusOf, renewed } = await setUp(t);
+    const { run, client, apply, addPod, getStatus, renewed } = await setUp(t);
     await addPod("old", "hollow-1");
     await run(1000);
     const before = await renewed("hollow-1");
@@ -131,13 +131,13 @@ for (const [fault, restarts] of [
     );
     await run(30_000);
     assert.equal(await renewed("hollow-1"), before);
-    assert.equal((await statusOf("new")).phase, "Pending");
-    assert.equal((await statusOf("other")).phase, "Running");
+    assert.equal((await getStatus("new")).phase, "Pending");
+    assert.equal((await getStatus("other")).phase, "Running");
 
     await apply({}, 2000);
     assert.notEqual(await renewed("hollow-1"), before);
     assert.ok(isConditionTrue((await client.get(Nodes, "hollow-1")).status?.conditions, "Ready"));
-    assert.equal((await statusOf("new")).phase, "Running");
-    assert.equal((await statusOf("old")).containerStatuses?.[0]?.restartCount, restarts);
+    assert.equal((await getStatus("new")).phase, "Running");
+    assert.equal((await getStatus("old")).containerStatuses?.[0]?.restartCount, restarts);
   });
 }

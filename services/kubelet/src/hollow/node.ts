@@ -36,8 +36,8 @@ const STATUS_PERIOD_MS = 300_000;
 export interface HollowNodeDeps {
   clock: Clock;
   random: Random;
-  logOf(node: string): Logger;
-  clientOf(node: string): ApiClient;
+  getLog(node: string): Logger;
+  getClient(node: string): ApiClient;
   window: RequestWindow;
   sharedInformers: InformerFactory;
   /** The server that answers for all kubelets. */
@@ -91,9 +91,9 @@ export class HollowNode {
     const { name, pool } = this.spec;
     const boot = new Boot(this.deps.clock);
     const { clock, enter, exited } = boot;
-    const log = this.deps.logOf(name);
+    const log = this.deps.getLog(name);
     const client = new Link(
-      { client: this.deps.clientOf(name), random, log, window },
+      { client: this.deps.getClient(name), random, log, window },
       boot,
       this.network,
     );

@@ -130,7 +130,7 @@ export class DraManager {
   }
 
   /** Returns the names under which the container runtime finds this container's devices. */
-  async devicesOf(pod: Pod, container: Container): Promise<string[]> {
+  async listDevices(pod: Pod, container: Container): Promise<string[]> {
     if (claimNames(pod).size === 0) return [];
     const claims = await this.mutex.runExclusive(() => this.prepareAll(pod));
     const devices = listClaimUses(pod, container).flatMap(({ name, gets }) =>

@@ -18,7 +18,7 @@ export async function startPodResources(
   { workerDeps, workers }: Pick<KubeletComponents, "workerDeps" | "workers">,
   root: string,
 ): Promise<RunningServer> {
-  const containerOf = (pod: Pod, container: Container): ContainerResources => ({
+  const describeContainer = (pod: Pod, container: Container): ContainerResources => ({
     name: container.name,
     devices: workerDeps.devices.assigned(pod, container.name),
     dynamicResources: (workerDeps.claims?.assigned(pod, container) ?? []).map(
@@ -35,24 +35,24 @@ export async function startPodResources(
     ),
   });
 
-  const resourcesOf = (pod: Pod): PodResources => ({
+  const describeResources = (pod: Pod): PodResources => ({
     name: pod.metadata.name,
     namespace: pod.metadata.namespace,
     containers: [...initContainers(pod).filter(isSidecar), ...mainContainers(pod)].map(
-      (container) => containerOf(pod, container),
+      (container) => describeContainer(pod, container),
     ),
   });
   const active = () => workers.active().map(({ pod }) => pod);
 
   const service = bind(PodResourcesListerService, {
-    list: () => ({ podResources: active().map(resourcesOf) }),
+    list: () => ({ podResources: active().map(describeResources) }),
     getAllocatableResources: () => ({ devices: workerDeps.devices.available() }),
     get({ podName, podNamespace }) {
       const pod = active().find(
         ({ metadata }) => metadata.name === podName && metadata.namespace === podNamespace,
       );
       if (!pod) throw new Error(`pod ${podName} in namespace ${podNamespace} not found`);
-      return { podResources: resourcesOf(pod) };
+      return { podResources: describeResources(pod) };
     },
   });
 

@@ -147,7 +147,7 @@ export class SimulatedRuntime {
   }
 
   /** Returns the containers of the pods that match, the oldest one first. */
-  containersOf(matches: (pod: PodIdentity) => boolean): SimulatedContainer[] {
+  listPodContainers(matches: (pod: PodIdentity) => boolean): SimulatedContainer[] {
     return [...this.containers.values()].filter(({ sandbox }) => matches(sandbox.pod));
   }
 
@@ -283,7 +283,7 @@ export class SimulatedRuntime {
 
   /** Kills the running containers of a pod, and returns their names. */
   killPod(uid: string): string[] {
-    const running = this.containersOf((pod) => pod.uid === uid).filter(
+    const running = this.listPodContainers((pod) => pod.uid === uid).filter(
       ({ state }) => state.kind === "running",
     );
     for (const container of running) this.exit(container, KILLED);

@@ -21,7 +21,7 @@ function generateStatus(
 }
 
 test("a pod's limits are the sums over its containers, and only reflect a resize if each container has one", () => {
-  const limitsOf = (side: string, main: object, previous?: PodStatus) => {
+  const getLimits = (side: string, main: object, previous?: PodStatus) => {
     const initContainers = [
       { name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } },
     ];
@@ -35,9 +35,9 @@ test("a pod's limits are the sums over its containers, and only reflect a resize
     ).resources?.limits;
   };
   const running = { phase: "Running", resources: { limits: { cpu: "200m" } } };
-  assert.deepEqual(limitsOf("200m", {}), { cpu: "200m" });
-  assert.deepEqual(limitsOf("300m", {}, running), { cpu: "200m" });
-  assert.deepEqual(limitsOf("300m", { cpu: "100m" }, running), { cpu: "400m" });
+  assert.deepEqual(getLimits("200m", {}), { cpu: "200m" });
+  assert.deepEqual(getLimits("300m", {}, running), { cpu: "200m" });
+  assert.deepEqual(getLimits("300m", { cpu: "100m" }, running), { cpu: "400m" });
 });
 
 test("a deleted pod no longer reports why a container couldn't be started", () => {

@@ -261,14 +261,14 @@ export class FakeRuntime implements Runtime {
     this.stats ??
     [...this.containers.values()]
       .filter((c) => c.state === cri.ContainerState.CONTAINER_RUNNING)
-      .map((c) => this.statsOf(c, 0));
+      .map((c) => this.buildStats(c, 0));
   containerStats = async (id: string) => {
     const c = this.containers.get(id);
-    return c && this.statsOf(c, this.layers.get(c.config.metadata!.name) ?? 0);
+    return c && this.buildStats(c, this.layers.get(c.config.metadata!.name) ?? 0);
   };
   imageDirectory = async () => undefined;
 
-  private statsOf(c: FakeContainer, layer: number): cri.ContainerStats {
+  private buildStats(c: FakeContainer, layer: number): cri.ContainerStats {
     return cri.ContainerStats.create({
       attributes: { id: c.id, metadata: c.config.metadata, labels: c.config.labels },
       memory: { workingSetBytes: { value: this.memory.get(c.config.metadata!.name) ?? 0 } },

@@ -70,12 +70,12 @@ async function execute(
   command: string[],
   timeoutSeconds: number,
 ): Promise<string | undefined> {
-  const textOf = (...outputs: Uint8Array[]) =>
+  const getText = (...outputs: Uint8Array[]) =>
     Buffer.concat(outputs).toString("utf8", 0, MAX_OUTPUT_BYTES);
   try {
     const { exitCode, stdout, stderr } = await deps.runtime.execSync(id, command, timeoutSeconds);
     if (exitCode === 0) return undefined;
-    return `command '${command.join(" ")}' exited with ${exitCode}: ${textOf(stderr)}, message: ${JSON.stringify(textOf(stdout, stderr))}`;
+    return `command '${command.join(" ")}' exited with ${exitCode}: ${getText(stderr)}, message: ${JSON.stringify(getText(stdout, stderr))}`;
   } catch (error) {
     return `${formatError(error)}, message: ""`;
   }

@@ -257,7 +257,7 @@ async function buildConfig(
       ...devices.flatMap((d) => d.devices),
       ...containerDevices(container, context.volumes),
     ],
-    cdiDevices: (await deps.claims?.devicesOf(pod, container)) ?? [],
+    cdiDevices: (await deps.claims?.listDevices(pod, container)) ?? [],
     image,
     imageRef: image.id || container.image!,
     restartCount,

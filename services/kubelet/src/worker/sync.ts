@@ -337,7 +337,7 @@ async function start(
 ): Promise<number> {
   let started = 0;
 
-  const typeOf = (container: Container) =>
+  const getType = (container: Container) =>
     init.includes(container)
       ? "init_container"
       : mainContainers(pod).includes(container)
@@ -347,7 +347,7 @@ async function start(
   const one = async (container: Container) => {
     try {
       if (
-        typeOf(container) !== "ephemeral_container" &&
+        getType(container) !== "ephemeral_container" &&
         deps.restarts.isHeld(pod.metadata.uid, container.name)
       ) {
         throw new StartError(
@@ -360,7 +360,7 @@ async function start(
         state.resources.started(container, id),
       );
       state.failures.delete(container.name);
-      deps.metrics?.containerStarted(typeOf(container));
+      deps.metrics?.containerStarted(getType(container));
       started++;
     } catch (error) {
       if (context.signal.aborted) return;
@@ -371,7 +371,7 @@ async function start(
           : new StartError("CreateContainerError", formatError(error));
       if (!known.reason.endsWith("BackOff")) {
         deps.metrics?.containerStarted(
-          typeOf(container),
+          getType(container),
           known.reason,
           pod.spec?.hostUsers === false,
         );

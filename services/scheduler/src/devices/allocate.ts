@@ -86,7 +86,7 @@ class Search {
 
   run(): boolean {
     const steps = this.claims.flatMap((state) =>
-      this.requestsOf(state.claim).map((options) => ({ state, options })),
+      this.listClaimOptions(state.claim).map((options) => ({ state, options })),
     );
     const satisfy = (step: number): boolean => {
       const next = steps[step];
@@ -102,12 +102,12 @@ class Search {
    * Returns the options of each request.
    * @throws Error if even the smallest of them need more devices than a claim can have
    */
-  private requestsOf(claim: ResourceClaim): Option[][] {
+  private listClaimOptions(claim: ResourceClaim): Option[][] {
     const requests = (claim.spec.devices?.requests ?? []).map((request) =>
       listRequestOptions(claim, request, this.snapshot.deviceClass),
     );
     const least = requests.reduce(
-      (sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))),
+      (sum, options) => sum + Math.min(...options.map((option) => this.countWanted(option))),
       0,
     );
     if (least > MAX_RESULTS) {
@@ -118,7 +118,7 @@ class Search {
     return requests;
   }
 
-  private countOf(option: Option): number {
+  private countWanted(option: Option): number {
     return wantsAll(option) ? this.candidates(option).length : Number(option.count ?? 1);
   }
 
@@ -127,7 +127,7 @@ class Search {
    */
   private take(state: ClaimState, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
-    const count = this.countOf(option);
+    const count = this.countWanted(option);
     if (count === 0 || state.taken.length + count > MAX_RESULTS) return false;
     // Candidates are tried in order, and each only after the one before it. So no set of devices is
     // tried twice.
@@ -226,7 +226,7 @@ class Search {
           pooled.device.bindsToNode ? { nodeSelection: this.here } : pooled,
         ),
       );
-      const results = taken.map((one) => this.resultOf(one));
+      const results = taken.map((one) => this.buildResult(one));
       const config = collectDriverConfig(claim, taken);
       return {
         devices: { results, ...(config.length > 0 ? { config } : {}) },
@@ -235,7 +235,7 @@ class Search {
     });
   }
 
-  private resultOf({ request, option, pooled, consumed }: Taken): AllocatedDevice {
+  private buildResult({ request, option, pooled, consumed }: Taken): AllocatedDevice {
     const { driver, pool, device } = pooled;
     return {
       request,

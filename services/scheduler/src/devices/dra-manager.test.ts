@@ -25,7 +25,7 @@ test("a claim is free for another node after its reservation is released", () =>
   const reservation = dra.reserve({ metadata: { name: "a" } } as Pod, "w1", [
     { claim, allocation },
   ]);
-  assert.equal(dra.allocationOf(claim), allocation);
+  assert.equal(dra.findAllocation(claim), allocation);
   reservation.release();
-  assert.equal(dra.allocationOf(claim), undefined);
+  assert.equal(dra.findAllocation(claim), undefined);
 });

@@ -91,7 +91,7 @@ export class DraManager {
     return found;
   }
 
-  allocationOf({ metadata, status }: Stored<ResourceClaim>): Allocation | undefined {
+  findAllocation({ metadata, status }: Stored<ResourceClaim>): Allocation | undefined {
     const entry = this.assumed.get(metadata.uid);
     if (entry && Number(metadata.resourceVersion) >= entry.version) {
       this.assumed.delete(metadata.uid);
@@ -125,7 +125,7 @@ export class DraManager {
   }
 
   /** Returns the claims that earlier attempts have created for the pod's extended resources. */
-  extendedClaimsOf(pod: Pod): Stored<ResourceClaim>[] {
+  listExtendedClaims(pod: Pod): Stored<ResourceClaim>[] {
     return this.listers.claims
       .list({ namespace: pod.metadata.namespace })
       .filter((claim) => isExtendedClaimOf(claim, pod));
@@ -143,7 +143,7 @@ export class DraManager {
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));
     const usage = new DeviceUsage(pools, [
       ...others
-        .map((claim) => this.allocationOf(claim))
+        .map((claim) => this.findAllocation(claim))
         .filter((allocation) => allocation !== undefined && allocation !== null),
       ...unobserved,
     ]);
@@ -193,7 +193,7 @@ export class DraManager {
     nodeName: string,
     claims: readonly { claim: Stored<ResourceClaim>; allocation: Allocation }[],
   ): Reservation {
-    const fresh = claims.filter(({ claim }) => !this.allocationOf(claim));
+    const fresh = claims.filter(({ claim }) => !this.findAllocation(claim));
     for (const { claim, allocation } of fresh) {
       this.assumed.set(claim.metadata.uid, { allocation, version: Number.POSITIVE_INFINITY });
     }
@@ -242,7 +242,7 @@ export class DraManager {
       release,
       commit: async (signal) => {
         try {
-          for (const claim of this.extendedClaimsOf(pod)) await this.remove(claim);
+          for (const claim of this.listExtendedClaims(pod)) await this.remove(claim);
           const claim = await client.create(ResourceClaims, extendedClaim(pod, requests));
           release();
           key = claim.metadata.uid;
@@ -272,7 +272,7 @@ export class DraManager {
    * couldn't prepare. `commit` then deletes it. Returns undefined if there is nothing to do.
    */
   dropExtended(pod: Pod): Reservation | undefined {
-    const leftovers = this.extendedClaimsOf(pod);
+    const leftovers = this.listExtendedClaims(pod);
     if (leftovers.length === 0 && !pod.status?.extendedResourceClaimStatus) return undefined;
     return {
       release() {},

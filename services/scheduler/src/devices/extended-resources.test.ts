@@ -36,7 +36,7 @@ test("the newest class that offers a resource counts; every class also offers on
 });
 
 test("init containers use the devices of later containers, and share one request for the rest", () => {
-  const needsOf = (spec: PodSpec) => {
+  const getNeeds = (spec: PodSpec) => {
     const { requests, mappings } = deviceNeeds(spec, new Map([[GPU, gpuClass("gpu")]]));
     return {
       requests: requests.map(
@@ -47,7 +47,7 @@ test("init containers use the devices of later containers, and share one request
   };
 
   assert.deepEqual(
-    needsOf({ containers: [container("a", 1), container("b", 2), { name: "c", image: "i" }] }),
+    getNeeds({ containers: [container("a", 1), container("b", 2), { name: "c", image: "i" }] }),
     {
       requests: ["container-0-request-1: 1 gpu", "container-1-request-1: 2 gpu"],
       mappings: ["a container-0-request-1", "b container-1-request-1"],
@@ -60,7 +60,7 @@ test("init containers use the devices of later containers, and share one request
     container("three", 3),
     container("four", 4),
   ];
-  assert.deepEqual(needsOf({ initContainers, containers: [container("main", 2)] }), {
+  assert.deepEqual(getNeeds({ initContainers, containers: [container("main", 2)] }), {
     requests: [
       "container-0-request-1: 1 gpu",
       "container-3-request-1: 2 gpu",

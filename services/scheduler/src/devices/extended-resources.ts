@@ -119,7 +119,7 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
   for (const resource of [...classes.keys()].sort()) {
     const containerNeeds = listContainerNeeds(spec, resource);
 
-    const requestOf = ({ container, index }: ContainerNeed, count: number): Request => {
+    const buildRequest = ({ container, index }: ContainerNeed, count: number): Request => {
       const position = Object.keys(container.resources?.requests ?? {})
         .sort()
         .indexOf(resource);
@@ -140,7 +140,7 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
 
     const longRunning = containerNeeds
       .filter(({ isShortLived }) => !isShortLived)
-      .map((need) => ({ need, request: requestOf(need, need.requested) }));
+      .map((need) => ({ need, request: buildRequest(need, need.requested) }));
     for (const { need, request } of longRunning) map(need, request);
 
     const uses: [ContainerNeed, Request | "shared"][] = [];
@@ -159,7 +159,7 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
       if (missing <= 0) continue;
       uses.push([need, "shared"]);
       if (missing <= sharedCount) continue;
-      shared = requestOf(need, missing);
+      shared = buildRequest(need, missing);
       sharedCount = missing;
     }
 

@@ -28,7 +28,7 @@ export const ownerName = ({ metadata }: ResourceClaim): string =>
 export function listRequestOptions(
   claim: ResourceClaim,
   request: Request,
-  classOf: (name: string) => DeviceClass | undefined,
+  findClass: (name: string) => DeviceClass | undefined,
 ): Option[] {
   const choices = request.exactly
     ? [{ ...request.exactly, fullName: request.name }]
@@ -37,7 +37,7 @@ export function listRequestOptions(
         fullName: `${request.name}/${sub.name}`,
       }));
   return choices.map((choice) => {
-    const deviceClass = classOf(choice.deviceClassName);
+    const deviceClass = findClass(choice.deviceClassName);
     if (!deviceClass) {
       throw new Error(
         `request ${request.name}: device class ${choice.deviceClassName} does not exist`,

@@ -79,7 +79,7 @@ export class DeviceUsage {
   /** Whether the device has its shared counters already, or can get them. */
   hasCounters(pooled: PooledDevice): boolean {
     if (this.isInUse(pooled)) return true;
-    return this.countersOf(pooled).every(
+    return this.listCounters(pooled).every(
       ([key, total, wanted]) => total !== undefined && this.isAvailable(key, total, wanted),
     );
   }
@@ -113,12 +113,12 @@ export class DeviceUsage {
     const before = this.users.get(pooled.id) ?? 0;
     this.users.set(pooled.id, before + users);
     if (before === 0 || before + users === 0) {
-      for (const [key, , amount] of this.countersOf(pooled)) change(key, amount);
+      for (const [key, , amount] of this.listCounters(pooled)) change(key, amount);
     }
   }
 
   /** Returns the shared counters that the device uses, with their total amounts. */
-  private countersOf({
+  private listCounters({
     driver,
     pool,
     device,

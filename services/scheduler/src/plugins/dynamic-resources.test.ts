@@ -33,7 +33,7 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
     });
   };
 
-  const stateOf = (name: string) => {
+  const getState = (name: string) => {
     const { status, metadata } = s.api
       .all(ResourceClaims)
       .find((one) => one.metadata.name === name)!;
@@ -46,7 +46,7 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
   };
 
   await s.start();
-  return { ...s, claim, stateOf };
+  return { ...s, claim, getState };
 }
 
 test("a pod goes to a node with a free device, and its claim names the device and the pod", async (t) => {
@@ -57,7 +57,7 @@ test("a pod goes to a node with a free device, and its claim names the device an
   await s.pod("b", uses("shared"));
   await s.pass();
   assert.deepEqual(s.where(), { a: "w2", b: "w2" }, "both pods use the same claim");
-  assert.deepEqual(s.stateOf("shared"), {
+  assert.deepEqual(s.getState("shared"), {
     devices: ["gpu-0"],
     users: ["a", "b"],
     finalizers: ["resource.kubernetes.io/delete-protection"],
@@ -85,7 +85,7 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
   s.node("w1");
   await s.start();
 
-  const rejectionsOf = () =>
+  const listRejections = () =>
     s
       .events()
       .flatMap(
@@ -94,7 +94,7 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
       );
   await s.pod("own", uses("shared"));
   await s.pass();
-  assert.deepEqual(rejectionsOf(), ['resourceclaim.resource.k8s.io "shared" not found']);
+  assert.deepEqual(listRejections(), ['resourceclaim.resource.k8s.io "shared" not found']);
 
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu" } }];
   s.api.seed(ResourceClaims, {
@@ -102,11 +102,11 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
     spec: { devices: { requests } },
   });
   await s.pass(2_000);
-  assert.equal(rejectionsOf().at(-1), "request one: device class gpu does not exist");
+  assert.equal(listRejections().at(-1), "request one: device class gpu does not exist");
 
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
   await s.pass(4_000);
-  assert.equal(rejectionsOf().at(-1), "1 cannot allocate all claims");
+  assert.equal(listRejections().at(-1), "1 cannot allocate all claims");
   assert.deepEqual(s.where(), { own: "" });
 });
 
@@ -228,14 +228,14 @@ test("an unused claim whose devices fit no node gets other devices", async (t) =
     s.events()[0]!,
     /2 resourceclaim not available on the node\. deallocation of ResourceClaim completed, preemption: /,
   );
-  assert.deepEqual([s.where(), s.stateOf("old").devices], [{ a: "w2" }, ["gpu-0"]]);
+  assert.deepEqual([s.where(), s.getState("old").devices], [{ a: "w2" }, ["gpu-0"]]);
 });
 
 test("a claim that another pod uses keeps its devices", async (t) => {
   const s = await withDevice(t);
   await stranded(s, ["other"]);
   assert.match(s.events()[0]!, /still not schedulable/);
-  assert.deepEqual([s.where(), s.stateOf("old").devices], [{ a: "" }, ["lost"]]);
+  assert.deepEqual([s.where(), s.getState("old").devices], [{ a: "" }, ["lost"]]);
 });
 
 test("a claim keeps its devices if the profile turns postFilter off", async (t) => {
@@ -247,7 +247,7 @@ test("a claim keeps its devices if the profile turns postFilter off", async (t) 
     profiles: [buildProfile(document, "profiles[0]", DEFAULT_PLUGINS, 0)],
   });
   await stranded(s);
-  assert.deepEqual(s.stateOf("old").devices, ["lost"]);
+  assert.deepEqual(s.getState("old").devices, ["lost"]);
 });
 
 test("a pod isn't bound with devices that its claim has lost since the decision", async (t) => {

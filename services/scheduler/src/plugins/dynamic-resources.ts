@@ -82,7 +82,7 @@ function resolveClaims(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] {
     }
     // A claim that has its devices no longer needs their classes.
     const unknown =
-      !dra.allocationOf(claim) &&
+      !dra.findAllocation(claim) &&
       classNames(claim).find(({ className }) => !dra.deviceClass(className));
     if (unknown) {
       throw new UnusableClaimError(
@@ -105,7 +105,7 @@ function deallocateOneClaim(
 ): Promise<string> | undefined {
   const idle = unavailableClaims.find((claim) => dra.isIdle(claim, pod));
   if (idle) return dra.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
-  const [leftover] = dra.extendedClaimsOf(pod);
+  const [leftover] = dra.listExtendedClaims(pod);
   return leftover && dra.remove(leftover).then(() => "deletion of ResourceClaim completed");
 }
 
@@ -165,12 +165,12 @@ export const dynamicResources: Plugin = {
 
     /** Claims whose current allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
-    const waiting = claims.filter((claim) => !dra.allocationOf(claim));
+    const waiting = claims.filter((claim) => !dra.findAllocation(claim));
     const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;
 
     const choose = (info: NodeInfo): Choice | Rejection => {
       const { node } = info;
-      const existing = claims.map((claim) => dra.allocationOf(claim));
+      const existing = claims.map((claim) => dra.findAllocation(claim));
       const missing = new Map([...offered].filter(([name]) => !info.allocatable(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const requested = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;

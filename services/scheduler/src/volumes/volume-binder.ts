@@ -64,8 +64,8 @@ export class VolumeBinder extends VolumeCatalog {
   }
 
   /** Returns the node for which the claim's volume is being created. */
-  override nodeOf(claim: PersistentVolumeClaim): string | undefined {
-    return this.nodes.get(claimKey(claim)) ?? super.nodeOf(claim);
+  override findSelectedNode(claim: PersistentVolumeClaim): string | undefined {
+    return this.nodes.get(claimKey(claim)) ?? super.findSelectedNode(claim);
   }
 
   /**

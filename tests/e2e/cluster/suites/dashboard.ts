@@ -62,7 +62,7 @@ export function dashboardSuite(cluster: TestCluster): void {
   };
 
   test("the dashboard shows the election after the etcd leader is killed, and the exit of an API server", async () => {
-    const leader = await cluster.leaderOf("etcd");
+    const leader = await cluster.waitForLeader("etcd");
     const { components } = await cluster.status();
     const server = components.find(
       ({ name, node }) => name.startsWith("kube-apiserver-") && node !== leader.node,

@@ -38,7 +38,7 @@ export function killsSuite(cluster: TestCluster): void {
       const acknowledged: string[] = [];
       const anyOf = async () =>
         (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
-      const target = await (victim.leader ? cluster.leaderOf(victim.component) : anyOf());
+      const target = await (victim.leader ? cluster.waitForLeader(victim.component) : anyOf());
       const before = await eventually("the page responds", () => hashes(url));
       process.kill(target.pid, "SIGKILL");
 
@@ -176,7 +176,7 @@ export function killsSuite(cluster: TestCluster): void {
   });
 
   test("pause and resume of the etcd leader", async () => {
-    const leader = await cluster.leaderOf("etcd");
+    const leader = await cluster.waitForLeader("etcd");
     await cluster.flotilla(["pause", `etcd-${leader.node}`]);
     try {
       // A request that timed out may still have created the object.

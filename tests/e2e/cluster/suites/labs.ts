@@ -64,7 +64,7 @@ export function labsSuite(cluster: TestCluster): void {
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
     assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
     assert.equal((await lab("answer", "leader=cp9")).code, 1);
-    const leader = await cluster.leaderOf("etcd");
+    const leader = await cluster.waitForLeader("etcd");
     assert.equal((await lab("answer", `leader=${leader.node}`)).code, 0);
     assert.match((await lab("check")).stdout, /✓ Encuentra al líder[\s\S]*Paso 2 de 4: Predice/);
     const file = join(cluster.home, "ana.json");

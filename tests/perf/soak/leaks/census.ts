@@ -57,15 +57,15 @@ export async function sampleResources(
   if (missing.length > 0) throw new Error(`could not measure ${missing.join(", ")}`);
 
   // A restarted component is a new process and starts a new series.
-  const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
+  const getName = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
   for (const one of all) {
     const heap = heaps.get(one.pid);
     if (!heap) continue;
-    record(nameOf(one), "heap", heap.heapBytes);
-    record(nameOf(one), "buffers", heap.bufferBytes);
-    record(nameOf(one), "resident memory", one.residentBytes);
-    if (!isApiServer(one)) record(nameOf(one), "descriptors", one.descriptors);
-    record(nameOf(one), "threads", one.threads);
+    record(getName(one), "heap", heap.heapBytes);
+    record(getName(one), "buffers", heap.bufferBytes);
+    record(getName(one), "resident memory", one.residentBytes);
+    if (!isApiServer(one)) record(getName(one), "descriptors", one.descriptors);
+    record(getName(one), "threads", one.threads);
   }
 
   // A client that reconnects may reach another API server, so only their sum says whether
@@ -94,7 +94,7 @@ export async function sampleResources(
 
   const named = all
     .filter(({ pid }) => heaps.has(pid))
-    .map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
+    .map((one) => [getName(one), heaps.get(one.pid)!] as const);
   return { readings, heaps: new Map(named) };
 }
 

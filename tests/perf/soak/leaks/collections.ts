@@ -36,15 +36,15 @@ export function listCollections(
   where.flotillaSoak ??= { ids: new WeakMap(), last: 0 };
   const known: { ids: WeakMap<object, number>; last: number } = where.flotillaSoak;
 
-  const sampleOf = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): string => {
+  const describeSample = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): string => {
     try {
       const newest = Array.isArray(one) ? one.at(-1) : [...one.keys()].at(-1);
       const value = one instanceof Map ? one.get(newest) : undefined;
-      const nameOf = (thing: any) =>
+      const getName = (thing: any) =>
         typeof thing === "object" && thing !== null
           ? `${thing.constructor?.name} {${Object.keys(thing).slice(0, 6)}}`
           : String(thing).slice(0, 60);
-      return `${nameOf(newest)}${value === undefined ? "" : ` → ${nameOf(value)}`}`.slice(
+      return `${getName(newest)}${value === undefined ? "" : ` → ${getName(value)}`}`.slice(
         0,
         MAX_SAMPLE,
       );
@@ -54,7 +54,7 @@ export function listCollections(
   };
 
   /** The prototypes of classes that extend Map are among the Maps, too, but have no size. */
-  const sizeOf = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): number => {
+  const getSize = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): number => {
     try {
       return Array.isArray(one) ? one.length : one.size;
     } catch {
@@ -64,7 +64,7 @@ export function listCollections(
 
   const found: Collection[] = [];
   for (const one of this) {
-    const size = sizeOf(one);
+    const size = getSize(one);
     if (!(size >= MIN_SIZE) || one === (this as unknown)) continue;
     let id = known.ids.get(one);
     if (id === undefined) known.ids.set(one, (id = ++known.last));
@@ -72,7 +72,7 @@ export function listCollections(
       id,
       kind: Array.isArray(one) ? "array" : one instanceof Map ? "Map" : "Set",
       size,
-      sample: sampleOf(one),
+      sample: describeSample(one),
     });
   }
 

@@ -62,9 +62,9 @@ export class Nodes {
    */
   private async replace(node: string, binary: string): Promise<void> {
     const { cluster } = this;
-    const pidOf = async (name: string) =>
+    const getPid = async (name: string) =>
       (await cluster.status()).components.find((each) => each.name === `${name}-${node}`)!.pid;
-    const argv = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
+    const argv = readFileSync(`/proc/${await getPid("kubelet")}/cmdline`, "utf8").split("\0");
     const flag = (name: string) =>
       argv.find((arg) => arg.startsWith(`--${name}=`))!.slice(name.length + 3);
 
@@ -77,7 +77,7 @@ export class Nodes {
     // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's
     // subscription.
     await cluster.flotilla(["restart", `containerd@${node}`]);
-    const containerd = await eventually("the new containerd", () => pidOf("containerd"));
+    const containerd = await eventually("the new containerd", () => getPid("containerd"));
 
     const log = openSync(join(dir, "log"), "a");
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map(

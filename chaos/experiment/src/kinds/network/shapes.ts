@@ -105,10 +105,10 @@ export interface Partition<T> {
 export function partition<T>(
   shape: Shape,
   members: readonly T[],
-  nameOf: (member: T) => string,
+  getName: (member: T) => string,
 ): Partition<T> {
   const { membersMin, minority, isCut, describe } = SHAPES[shape];
-  const names = members.map(nameOf);
+  const names = members.map(getName);
   const count = members.length;
   if (count < membersMin) {
     throw new NoTargetError(
@@ -149,9 +149,9 @@ export function holderFirst<T>(
  */
 export function inChosenOrder<T>(
   members: readonly T[],
-  idOf: (member: T) => string,
+  getId: (member: T) => string,
   { chosen = [] }: FaultContext,
 ): T[] {
-  const position = (member: T) => chosen.findIndex(({ id }) => id === idOf(member));
+  const position = (member: T) => chosen.findIndex(({ id }) => id === getId(member));
   return members.toSorted((a, b) => position(a) - position(b));
 }

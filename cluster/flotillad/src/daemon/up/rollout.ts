@@ -146,6 +146,6 @@ async function restartKubelet(cluster: Cluster, clock: Clock, node: NodeHandle):
   await sleep(clock, KUBELET_MIN_UPTIME_MS);
   const status = await kubelet();
   if (!status || (status.state !== "exited" && status.restarts === started?.restarts)) return;
-  const why = cluster.lastErrorOf(status);
+  const why = cluster.findLastError(status);
   throw new ComponentFailedError(`the kubelet of ${node.name} can't start${why ? `: ${why}` : ""}`);
 }

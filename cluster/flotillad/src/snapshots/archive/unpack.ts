@@ -112,7 +112,7 @@ class Unpacker {
       throw new Error(`it has more than ${this.job.maxEntries} files`);
     }
     this.count(BLOCK_BYTES);
-    const problem = this.problemOf(path, header);
+    const problem = this.findProblem(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
     const zone = getZone(path);
     const full = this.locate(path);
@@ -147,7 +147,7 @@ class Unpacker {
     return encodePath(join(this.job.target, path));
   }
 
-  private problemOf(
+  private findProblem(
     path: string,
     { type, size, linkname, xattrs }: FileHeader,
   ): string | undefined {

@@ -90,7 +90,7 @@ export function inventory(
   const running = pods.filter(
     ({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed",
   );
-  const requestsOf = (list: readonly Pod[]) =>
+  const sumRequests = (list: readonly Pod[]) =>
     sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
 
   return {
@@ -109,8 +109,8 @@ export function inventory(
       allocatable: sum(
         schedulable.map(({ status }) => (status?.allocatable ?? {}) as ResourceList),
       ),
-      allocating: requestsOf(running.filter(({ spec }) => !spec?.nodeName)),
-      allocated: requestsOf(running.filter(({ spec }) => usable.has(spec?.nodeName))),
+      allocating: sumRequests(running.filter(({ spec }) => !spec?.nodeName)),
+      allocated: sumRequests(running.filter(({ spec }) => usable.has(spec?.nodeName))),
     },
   };
 }

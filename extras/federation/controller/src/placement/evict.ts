@@ -100,14 +100,14 @@ export function withoutDoneTasks(
       (replicas === undefined || running === undefined || running === replicas)
     );
   });
-  const deadlineOf = ({ creationTimestamp }: EvictionTask) =>
+  const getDeadlineMs = ({ creationTimestamp }: EvictionTask) =>
     Date.parse(creationTimestamp) + EVICTION_TIMEOUT_MS;
   const left = tasks.filter(
-    (task) => !(isScheduled && isHealthy && targets.length > 0) && deadlineOf(task) > nowMs,
+    (task) => !(isScheduled && isHealthy && targets.length > 0) && getDeadlineMs(task) > nowMs,
   );
   const { gracefulEvictionTasks: _, ...rest } = spec;
   return {
     spec: left.length > 0 ? { ...rest, gracefulEvictionTasks: left } : rest,
-    nextMs: Math.min(Infinity, ...left.map(deadlineOf)),
+    nextMs: Math.min(Infinity, ...left.map(getDeadlineMs)),
   };
 }

@@ -159,9 +159,9 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
  */
 function watchMember(member: Member, { queue }: Reconciler): void {
   const { exports, imports, services, slices } = getInformers(member);
-  const watch = <T extends KubeObject>(informer: Informer<T>, keysOf: KeysOf<T>) => {
+  const watch = <T extends KubeObject>(informer: Informer<T>, listKeys: KeysOf<T>) => {
     const onEvent = (object: Stored<T>) => {
-      for (const key of [keysOf(object) ?? []].flat() as string[]) queue.add(key);
+      for (const key of [listKeys(object) ?? []].flat() as string[]) queue.add(key);
     };
     informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
   };

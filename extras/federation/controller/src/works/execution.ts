@@ -80,18 +80,18 @@ export function startExecutionController(context: FederationContext): Reconciler
     !clusters.lister.get(name);
   controller.watch(works, selfKey);
 
-  const worksOf = (cluster: string) =>
+  const listWorks = (cluster: string) =>
     works.lister
       .list()
       .filter(({ metadata }) => clusterOfWorks(metadata.namespace) === cluster)
       .map(({ metadata }) => objectKey(metadata));
-  controller.watch(clusters, ({ metadata }) => worksOf(metadata.name), {
+  controller.watch(clusters, ({ metadata }) => listWorks(metadata.name), {
     changed: (cluster, old) =>
       !jsonEqual(cluster.status?.conditions, old.status?.conditions) ||
       cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
   });
   members.onJoin(({ name }) => {
-    for (const key of worksOf(name)) controller.queue.add(key);
+    for (const key of listWorks(name)) controller.queue.add(key);
   });
 
   return controller;

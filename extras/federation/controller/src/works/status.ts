@@ -117,7 +117,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       const object = await templates.findByBinding(binding);
       const desired = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !desired || jsonEqual(object["status"] ?? {}, desired)) return;
-      const type = await templates.typeOf(binding.spec.resource);
+      const type = await templates.findType(binding.spec.resource);
       if (type) {
         await client.updateStatus(type, { ...object, status: desired }).catch(ignoreNotFound);
       }

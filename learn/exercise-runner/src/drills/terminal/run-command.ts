@@ -100,7 +100,7 @@ export function printError(
   error: unknown,
   terminal: Terminal,
 ): void {
-  const message = DrillError.messageOf(error, lab.language).replaceAll(
+  const message = DrillError.formatMessage(error, lab.language).replaceAll(
     /(: |`)flotilla (?!up\b)/g,
     (_, before) => `${before}${terminal.program} `,
   );

@@ -17,7 +17,7 @@ export const follow: Command = async ({ labEnv, screen, input, signal }) => {
     try {
       server.execute(JSON.parse(line) as LabCommand);
     } catch (error) {
-      notify({ problem: LabError.messageOf(error, labEnv.language) });
+      notify({ problem: LabError.formatMessage(error, labEnv.language) });
     }
   });
   lines.once("close", () => stdinClosed.abort());
@@ -25,7 +25,7 @@ export const follow: Command = async ({ labEnv, screen, input, signal }) => {
     await server.run(AbortSignal.any([signal, stdinClosed.signal]));
     return 0;
   } catch (error) {
-    notify({ problem: LabError.messageOf(error, labEnv.language) });
+    notify({ problem: LabError.formatMessage(error, labEnv.language) });
     return 1;
   }
 };

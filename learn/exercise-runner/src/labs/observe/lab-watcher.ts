@@ -110,7 +110,7 @@ export class LabWatcher {
       );
     };
 
-    const nodeOf = (identity: string) => beforeFirst(identity, "_");
+    const getNode = (identity: string) => beforeFirst(identity, "_");
     if (uses("etcdLeader") || uses("term")) {
       poll("etcdLeader", ETCD_POLL_MS, async () => {
         const [etcdLeader = "", term] = (await control.leader("etcd")).split("_");
@@ -119,12 +119,12 @@ export class LabWatcher {
     }
     if (uses("schedulerLeader")) {
       poll("schedulerLeader", LEASES_MS, async () => ({
-        schedulerLeader: nodeOf(await control.leader("kube-scheduler")),
+        schedulerLeader: getNode(await control.leader("kube-scheduler")),
       }));
     }
     if (uses("controllerManagerLeader")) {
       poll("controllerManagerLeader", LEASES_MS, async () => ({
-        controllerManagerLeader: nodeOf(await control.leader("kube-controller-manager")),
+        controllerManagerLeader: getNode(await control.leader("kube-controller-manager")),
       }));
     }
     if (uses("nodeStatuses") || uses("components")) {

@@ -195,7 +195,7 @@ export class LabServer {
         await change();
         this.notify({ done, command });
       } catch (error) {
-        this.notify({ problem: LabError.messageOf(error, this.labEnv.language) });
+        this.notify({ problem: LabError.formatMessage(error, this.labEnv.language) });
       }
       this.working = undefined;
     });

@@ -115,7 +115,7 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
     .map(({ pod: { name, namespace, uid } }) => ({
       podRef: { name, namespace },
       containers: runtime
-        .containersOf((pod) => pod.uid === uid)
+        .listPodContainers((pod) => pod.uid === uid)
         .map(({ name, state }) =>
           state.kind === "running" ? { name, ...state.task.usage() } : undefined,
         )

@@ -11,21 +11,21 @@ const node = (version: number): ContainerProgram => ({
     }
     const { clock, hostname } = process.system;
     const startedMs = clock.now();
-    const timeOf = (ms: number) => new Date(ms).toISOString();
+    const formatTime = (ms: number) => new Date(ms).toISOString();
     let count = 0;
     api.listen(process, PORT, {
       http() {
         const nowMs = clock.now();
         const uptimeSeconds = Math.round(nowMs - startedMs) / 1000;
         process.output.write(
-          `Running On: ${hostname} | Total Requests: ${++count} | App Uptime: ${uptimeSeconds} seconds | Log Time: ${timeOf(nowMs)}\n`,
+          `Running On: ${hostname} | Total Requests: ${++count} | App Uptime: ${uptimeSeconds} seconds | Log Time: ${formatTime(nowMs)}\n`,
         );
         const body = `Hello Kubernetes bootcamp! | Running on: ${hostname} | v=${version}\n`;
         return { status: 200, headers: { "content-type": "text/plain" }, body };
       },
     });
     process.output.write(
-      `Kubernetes Bootcamp App Started At: ${timeOf(startedMs)} | Running On:  ${hostname} \n\n`,
+      `Kubernetes Bootcamp App Started At: ${formatTime(startedMs)} | Running On:  ${hostname} \n\n`,
     );
     // As in the real image, PID 1 doesn't handle SIGTERM, so a deleted pod is Terminating for its
     // whole grace period.

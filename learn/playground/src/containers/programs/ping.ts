@@ -12,17 +12,17 @@ export const ping: ContainerProgram = {
   names: ["ping"],
   async run(process, api) {
     const { given, rest } = parseOptions(process, "4nqc:i:W:w:");
-    const numberOf = (letter: string, fallback: number) => {
+    const getNumber = (letter: string, fallback: number) => {
       const text = given.get(letter);
       if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS)) {
         throw new UsageError(`invalid number '${text}'`);
       }
       return Number(text ?? fallback);
     };
-    const count = numberOf("c", Number.POSITIVE_INFINITY);
-    const intervalMs = Math.max(MIN_INTERVAL_SECONDS, numberOf("i", 1)) * 1000;
-    const lingerMs = numberOf("W", LINGER_SECONDS) * 1000;
-    const deadlineMs = numberOf("w", 0) * 1000;
+    const count = getNumber("c", Number.POSITIVE_INFINITY);
+    const intervalMs = Math.max(MIN_INTERVAL_SECONDS, getNumber("i", 1)) * 1000;
+    const lingerMs = getNumber("W", LINGER_SECONDS) * 1000;
+    const deadlineMs = getNumber("w", 0) * 1000;
     const [host] = rest;
     if (host === undefined) {
       throw new UsageError(

@@ -26,7 +26,7 @@ export function controlBackend(playground: Playground): ControlBackend {
   const { clock, cluster, faults, observation, simulator } = playground;
   const { live, recording } = observation;
 
-  const uidOf = async (pod: Key<"pod">) =>
+  const findUid = async (pod: Key<"pod">) =>
     ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)
       ?.metadata.uid;
   const unsupported = (what: string) => () => {
@@ -42,7 +42,7 @@ export function controlBackend(playground: Playground): ControlBackend {
   return {
     clock,
     faults,
-    act: (action, target) => act({ clock, cluster, live, uidOf }, action, target),
+    act: (action, target) => act({ clock, cluster, live, findUid }, action, target),
     status: () => statusOfCluster(playground),
     leader: (component) => identifyLeader(playground, component),
     stop(name, steps) {
@@ -66,7 +66,7 @@ export function controlBackend(playground: Playground): ControlBackend {
       }
 
       const lines = target.components.flatMap((component) =>
-        simulator.linesOf(getLogName(component)),
+        simulator.listLines(getLogName(component)),
       );
       const tail = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
       yield Buffer.from(tail.map((line) => `${line.text}\n`).join(""));

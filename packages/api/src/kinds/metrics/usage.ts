@@ -10,10 +10,10 @@ import type { KubeObject } from "../../types.ts";
  */
 export function defineUsage<T extends KubeObject & { window: string }>(
   type: ResourceType<T>,
-  usageOf: (object: T) => ResourceList | undefined,
+  findUsage: (object: T) => ResourceList | undefined,
 ): ResourceDefinition<T> {
   const used = (name: string): TableColumn<T> =>
-    column(name, (object) => usageOf(object)?.[name] ?? "");
+    column(name, (object) => findUsage(object)?.[name] ?? "");
   return defineResource(type, {
     // metrics-server has no singular name in its discovery documents.
     singular: "",

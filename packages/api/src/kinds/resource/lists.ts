@@ -23,17 +23,17 @@ export function validateList<T>(
   max: number,
   errors: FieldErrors,
   check: (item: T, at: string) => void,
-  keyOf?: (item: T) => string,
+  getKey?: (item: T) => string,
   shown?: (item: T) => unknown,
 ): void {
   if (items.length > max) return errors.tooMany(field, items.length, max);
   items.forEach((item, index) => {
     check(item, `${field}[${index}]`);
   });
-  if (!keyOf) return;
+  if (!getKey) return;
   const seen = new Set<string>();
   items.forEach((item, index) => {
-    const key = keyOf(item);
+    const key = getKey(item);
     if (seen.has(key)) errors.duplicate(`${field}[${index}]`, shown ? shown(item) : key);
     seen.add(key);
   });

@@ -12,13 +12,13 @@ export const poolKey = (driver: string, pool: string): string => `${driver}/${po
  * changes a pool, it has slices of two generations, and the older ones no longer count.
  */
 export function newestSlices(slices: readonly ResourceSlice[]): ResourceSlice[] {
-  const keyOf = ({ driver, pool }: ResourceSlice["spec"]) => poolKey(driver, pool.name);
+  const getKey = ({ driver, pool }: ResourceSlice["spec"]) => poolKey(driver, pool.name);
   const newest = new Map<string, Int64>();
   for (const { spec } of slices) {
     const { generation } = spec.pool;
-    if (generation >= (newest.get(keyOf(spec)) ?? 0)) newest.set(keyOf(spec), generation);
+    if (generation >= (newest.get(getKey(spec)) ?? 0)) newest.set(getKey(spec), generation);
   }
   return slices
-    .filter(({ spec }) => spec.pool.generation === newest.get(keyOf(spec)))
+    .filter(({ spec }) => spec.pool.generation === newest.get(getKey(spec)))
     .sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
 }

@@ -90,7 +90,7 @@ function choose(
     compareQuantity(parseQuantity(storageRequest(a)), parseQuantity(storageRequest(b)));
 
   for (const claim of claims.toSorted(bySize)) {
-    const selectedNode = catalog.nodeOf(claim);
+    const selectedNode = catalog.findSelectedNode(claim);
     if (selectedNode !== undefined && selectedNode !== node.name) {
       return rejectUnresolvable(NO_VOLUME);
     }

@@ -142,7 +142,7 @@ class Run {
     const { pipe, list, fallback } = node;
     const variables = [...outer];
     const { data } = this.pipe(pipe, dot, variables);
-    const entries = this.entriesOf(data, pipe.variables.length);
+    const entries = this.listEntries(data, pipe.variables.length);
     if (entries.length === 0) return this.nodes(fallback, dot, variables);
     for (const [key, value] of entries) {
       const values = pipe.variables.length > 1 ? [key, value] : [value];
@@ -152,7 +152,7 @@ class Run {
     return undefined;
   }
 
-  private entriesOf(data: unknown, variables: number): [Value, Value][] {
+  private listEntries(data: unknown, variables: number): [Value, Value][] {
     if (data === undefined) return [];
     if (Array.isArray(data)) {
       return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);

@@ -11,15 +11,15 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
     /no PriorityClass with name constructor was found/,
   );
 
-  const classOf = (name: string, value: number, more: object = {}) => ({
+  const createClass = (name: string, value: number, more: object = {}) => ({
     metadata: { name },
     value,
     ...more,
   });
   store.seed(
     "priorityclasses",
-    classOf("high", 9, { globalDefault: true }),
-    classOf("low", 3, { globalDefault: true, preemptionPolicy: "Never" }),
+    createClass("high", 9, { globalDefault: true }),
+    createClass("low", 3, { globalDefault: true, preemptionPolicy: "Never" }),
   );
   const { priorityClassName, priority: value, preemptionPolicy } = await filledPod(plugin, {});
   assert.deepEqual([priorityClassName, value, preemptionPolicy], ["low", 3, "Never"]);
@@ -30,10 +30,10 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
 
   const CLASSES = { resource: "priorityclasses", group: "scheduling.k8s.io" };
   assert.match(
-    await admit(plugin, CLASSES, classOf("third", 1, { globalDefault: true })),
+    await admit(plugin, CLASSES, createClass("third", 1, { globalDefault: true })),
     /is already marked as default/,
   );
-  assert.equal(await admit(plugin, CLASSES, classOf("third", 1)), "");
+  assert.equal(await admit(plugin, CLASSES, createClass("third", 1)), "");
 
   const deletion = { ...CLASSES, operation: "DELETE" as const, name: "system-node-critical" };
   assert.match(

@@ -162,7 +162,7 @@ function checkCovered(
  * message has the kinds in the plural.
  */
 function missingRoles(authorizer: Authorizer, { user, namespace }: AdmissionAttributes): string {
-  const problems = (authorizer.problemsOf?.(user, namespace) ?? []).filter(
+  const problems = (authorizer.listProblems?.(user, namespace) ?? []).filter(
     (problem) => problem !== NO_LIST,
   );
   if (problems.length === 0) return "";

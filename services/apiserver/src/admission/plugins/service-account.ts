@@ -45,7 +45,7 @@ export function serviceAccount({
     return get();
   };
 
-  const accountOf = async (attributes: AdmissionAttributes, pod: Pod, name: string) => {
+  const findAccount = async (attributes: AdmissionAttributes, pod: Pod, name: string) => {
     const account = await find(attributes.namespace, name);
     if (account) return account;
 
@@ -74,7 +74,7 @@ export function serviceAccount({
         `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`,
       );
     }
-    checkSecrets(attributes, pod, await accountOf(attributes, pod, name), { ephemeral });
+    checkSecrets(attributes, pod, await findAccount(attributes, pod, name), { ephemeral });
   };
 
   return {
@@ -89,7 +89,7 @@ export function serviceAccount({
       pod.spec.serviceAccountName = name;
       pod.spec.serviceAccount = name;
 
-      const account = await accountOf(attributes, pod, name);
+      const account = await findAccount(attributes, pod, name);
       if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) {
         mountToken(pod, random);
       }

@@ -13,8 +13,8 @@ const quota = (hard: Record<string, string>, used: Record<string, string>, name 
 
 function fixture(...quotas: object[]) {
   const store = new MemoryStore().seed("resourcequotas", ...quotas);
-  const usedOf = (name: string) => cachedObject(store, "resourcequotas", "ns", name)!.status!.used;
-  return { store, usedOf, plugin: resourceQuota({ store, clock: new FakeClock() }) };
+  const getUsed = (name: string) => cachedObject(store, "resourcequotas", "ns", name)!.status!.used;
+  return { store, getUsed, plugin: resourceQuota({ store, clock: new FakeClock() }) };
 }
 
 const pod = (cpu?: string) => ({
@@ -24,11 +24,11 @@ const pod = (cpu?: string) => ({
 const PODS: What = { resource: "pods" };
 
 test("admitted pods are charged; those that don't fit are rejected", async () => {
-  const { plugin, usedOf } = fixture(
+  const { plugin, getUsed } = fixture(
     quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }),
   );
   assert.equal(await admit(plugin, PODS, pod("300m")), "");
-  assert.deepEqual(usedOf("q"), { pods: "2", "requests.cpu": "300m" });
+  assert.deepEqual(getUsed("q"), { pods: "2", "requests.cpu": "300m" });
   assert.equal(
     await admit(plugin, PODS, pod("800m")),
     'pods "x" is forbidden: exceeded quota: q, requested: pods=1,requests.cpu=800m, used: pods=2,requests.cpu=300m, limited: pods=2,requests.cpu=1',
@@ -51,22 +51,22 @@ test("a resource whose usage hasn't been counted yet can't be used", async () =>
 });
 
 test("a dry run charges nothing", async () => {
-  const { plugin, store, usedOf } = fixture(quota({ pods: "1" }, { pods: "0" }));
+  const { plugin, store, getUsed } = fixture(quota({ pods: "1" }, { pods: "0" }));
   assert.equal(await admit(plugin, { ...PODS, dryRun: true }, pod()), "");
-  assert.deepEqual(usedOf("q"), { pods: "0" });
+  assert.deepEqual(getUsed("q"), { pods: "0" });
   assert.equal(store.writes, 0);
 });
 
 test("of many concurrent pods exactly as many as fit are admitted, with few writes", async () => {
-  const { plugin, store, usedOf } = fixture(quota({ pods: "10" }, { pods: "3" }));
+  const { plugin, store, getUsed } = fixture(quota({ pods: "10" }, { pods: "3" }));
   const responses = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
   assert.equal(responses.filter((response) => response === "").length, 7);
-  assert.deepEqual(usedOf("q"), { pods: "10" });
+  assert.deepEqual(getUsed("q"), { pods: "10" });
   assert.ok(store.writes <= 3, `${store.writes} writes`);
 });
 
 test("two servers together never admit more than the quota allows", async () => {
-  const { plugin, store, usedOf } = fixture(
+  const { plugin, store, getUsed } = fixture(
     quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }),
   );
   const other = resourceQuota({ store, clock: new FakeClock() });
@@ -76,29 +76,29 @@ test("two servers together never admit more than the quota allows", async () => 
     ),
   );
   assert.equal(responses.filter((response) => response === "").length, 25);
-  assert.deepEqual(usedOf("q"), { "count/configmaps": "25" });
+  assert.deepEqual(getUsed("q"), { "count/configmaps": "25" });
 });
 
 test("if the second quota rejects, the first one is refunded", async () => {
-  const { plugin, usedOf } = fixture(
+  const { plugin, getUsed } = fixture(
     quota({ pods: "5" }, { pods: "0" }, "a"),
     quota({ pods: "1" }, { pods: "1" }, "b"),
   );
   assert.match(await admit(plugin, PODS, pod()), /exceeded quota: b/);
-  assert.deepEqual([usedOf("a"), usedOf("b")], [{ pods: "0" }, { pods: "1" }]);
+  assert.deepEqual([getUsed("a"), getUsed("b")], [{ pods: "0" }, { pods: "1" }]);
 });
 
 test("if the write fails after admission, the quota is refunded", async () => {
-  const { plugin, usedOf } = fixture(quota({ pods: "5" }, { pods: "1" }));
+  const { plugin, getUsed } = fixture(quota({ pods: "5" }, { pods: "1" }));
   const attributes = attributesFor(PODS);
   await plugin.validate!(attributes, pod() as never, undefined);
-  assert.deepEqual(usedOf("q"), { pods: "2" });
+  assert.deepEqual(getUsed("q"), { pods: "2" });
   await attributes.reservation.release();
-  assert.deepEqual(usedOf("q"), { pods: "1" });
+  assert.deepEqual(getUsed("q"), { pods: "1" });
 });
 
 test("an update is charged the difference", async () => {
-  const { plugin, usedOf } = fixture(
+  const { plugin, getUsed } = fixture(
     quota(
       { "services.nodeports": "3", services: "1", "count/services": "1" },
       { "services.nodeports": "1", services: "1", "count/services": "1" },
@@ -112,7 +112,7 @@ test("an update is charged the difference", async () => {
     await admit(plugin, { resource: "services", operation: "UPDATE" }, service(3), service(1)),
     "",
   );
-  assert.deepEqual(usedOf("q"), {
+  assert.deepEqual(getUsed("q"), {
     "services.nodeports": "3",
     services: "1",
     "count/services": "1",
@@ -128,16 +128,16 @@ test("a pod that gets a deadline is charged to the quota for terminating pods", 
     ...quota({ pods: "1" }, { pods }, name),
     spec: { hard: { pods: "1" }, scopes: [scope] },
   });
-  const { plugin, usedOf } = fixture(
+  const { plugin, getUsed } = fixture(
     scoped("ending", "Terminating", "0"),
     scoped("staying", "NotTerminating", "1"),
   );
   const terminating = { ...pod(), spec: { ...pod().spec, activeDeadlineSeconds: 60 } };
   const UPDATE: What = { ...PODS, operation: "UPDATE" };
   assert.equal(await admit(plugin, UPDATE, pod(), pod()), "");
-  assert.deepEqual(usedOf("ending"), { pods: "0" });
+  assert.deepEqual(getUsed("ending"), { pods: "0" });
   assert.equal(await admit(plugin, UPDATE, terminating, pod()), "");
-  assert.deepEqual(usedOf("ending"), { pods: "1" });
+  assert.deepEqual(getUsed("ending"), { pods: "1" });
   assert.match(await admit(plugin, PODS, terminating), /exceeded quota: ending/);
 });
 
@@ -147,20 +147,20 @@ test("a claim that changes its class is charged to the quota of the new class", 
   };
   const hard = { persistentvolumeclaims: "1", "requests.storage": "5Gi" };
   const gold = quota(hard, { persistentvolumeclaims: "0", "requests.storage": "0" });
-  const { plugin, usedOf } = fixture({ ...gold, spec: { hard, scopeSelector } });
+  const { plugin, getUsed } = fixture({ ...gold, spec: { hard, scopeSelector } });
   const claim = (volumeAttributesClassName: string, storage: string) => ({
     metadata: { name: "x", namespace: "ns" },
     spec: { volumeAttributesClassName, resources: { requests: { storage } } },
   });
   const claims: What = { resource: "persistentvolumeclaims", operation: "UPDATE" };
   assert.equal(await admit(plugin, claims, claim("gold", "2Gi"), claim("silver", "2Gi")), "");
-  assert.deepEqual(usedOf("q"), { persistentvolumeclaims: "1", "requests.storage": "2Gi" });
+  assert.deepEqual(getUsed("q"), { persistentvolumeclaims: "1", "requests.storage": "2Gi" });
   assert.equal(await admit(plugin, claims, claim("gold", "3Gi"), claim("gold", "2Gi")), "");
-  assert.deepEqual(usedOf("q"), { persistentvolumeclaims: "1", "requests.storage": "3Gi" });
+  assert.deepEqual(getUsed("q"), { persistentvolumeclaims: "1", "requests.storage": "3Gi" });
 });
 
 test("the status of a claim is charged even beyond the limit, because its volume has grown already", async () => {
-  const { plugin, usedOf } = fixture(
+  const { plugin, getUsed } = fixture(
     quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }),
   );
   const claim = {
@@ -174,7 +174,7 @@ test("the status of a claim is charged even beyond the limit, because its volume
     subresource: "status",
   };
   assert.equal(await admit(plugin, { ...what, dryRun: true }, grown, claim), "");
-  assert.deepEqual(usedOf("q"), { "requests.storage": "1Gi" });
+  assert.deepEqual(getUsed("q"), { "requests.storage": "1Gi" });
   assert.equal(await admit(plugin, what, grown, claim), "");
-  assert.deepEqual(usedOf("q"), { "requests.storage": "9Gi" });
+  assert.deepEqual(getUsed("q"), { "requests.storage": "9Gi" });
 });

@@ -20,7 +20,7 @@ export interface AuthenticationSettings {
 
 interface Provider {
   issuer: Issuer;
-  userOf(claims: Claims): User;
+  getUser(claims: Claims): User;
 }
 
 /**
@@ -82,10 +82,10 @@ export class JwtAuthenticator {
   }
 
   readonly authenticate = async (token: string): Promise<User | undefined> => {
-    for (const { issuer, userOf } of this.providers) {
+    for (const { issuer, getUser } of this.providers) {
       if (!issuer.isNamedIn(token)) continue;
       try {
-        return userOf(await issuer.verify(token));
+        return getUser(await issuer.verify(token));
       } catch (error) {
         this.deps.log.warn("unable to authenticate a token", { error: (error as Error).message });
       }
@@ -105,7 +105,7 @@ export class JwtAuthenticator {
     const algorithms = this.settings.oidc?.algorithms ?? ALGORITHMS;
     this.providers = (document.jwt ?? []).map((one) => ({
       issuer: new Issuer(this.deps.clock, this.deps.getJson, one.issuer, algorithms),
-      userOf: userMapper(one),
+      getUser: userMapper(one),
     }));
     this.anonymous = document.anonymous;
   }

@@ -17,19 +17,19 @@ export function userMapper({
 }: JwtDocument): (claims: Claims) => User {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
 
-  const nameOf = username.claim
+  const getName = username.claim
     ? claimedName(username.claim)
     : stringExpression("username", username.expression!);
   const uidClaim = uid.claim;
-  const uidOf = uidClaim
+  const readUid = uidClaim
     ? (claims: Claims) => stringClaim(claims, uidClaim)
     : uid.expression
       ? stringExpression("uid", uid.expression)
       : undefined;
-  const groupsOf = groupReader(groups);
+  const readGroups = groupReader(groups);
   const extras = extra.map(({ key, valueExpression }) => ({
     key,
-    valuesOf: stringListExpression("extra", valueExpression),
+    listValues: stringListExpression("extra", valueExpression),
   }));
 
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
@@ -42,17 +42,17 @@ export function userMapper({
   );
 
   return (claims) => {
-    const name = (username.prefix ?? "") + nameOf(claims);
-    const id = uidOf?.(claims);
+    const name = (username.prefix ?? "") + getName(claims);
+    const id = readUid?.(claims);
     const values = Object.fromEntries(
       extras
-        .map(({ key, valuesOf }) => [key, valuesOf(claims)] as const)
+        .map(({ key, listValues }) => [key, listValues(claims)] as const)
         .filter(([, texts]) => texts.length > 0),
     );
     const user: User = {
       name,
       ...(id ? { uid: id } : {}),
-      groups: groupsOf(claims),
+      groups: readGroups(claims),
       ...(Object.keys(values).length > 0 ? { extra: values } : {}),
     };
 

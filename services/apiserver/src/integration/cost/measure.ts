@@ -85,7 +85,7 @@ function createServerContext(validationThread: ValidationThread | undefined): Se
   };
   clock.monotonic = cpuTimeMs;
 
-  const devices = { namespaceOf: () => undefined, authorize: ctx.authorizer.authorize };
+  const devices = { findNamespace: () => undefined, authorize: ctx.authorizer.authorize };
   const definitions = builtinDefinitions((each) =>
     withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices),
   );

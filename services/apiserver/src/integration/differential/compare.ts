@@ -33,8 +33,8 @@ const distinct = (items: Item[]): Item[] => [
   ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
 ];
 const sortedBy = (items: Item[], ...keys: string[]): Item[] => {
-  const textOf = (item: Item) => keys.map((key) => item[key]).join(" ");
-  return [...items].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+  const getText = (item: Item) => keys.map((key) => item[key]).join(" ");
+  return [...items].sort((a, b) => (getText(a) < getText(b) ? -1 : 1));
 };
 
 /** Normalizers applied to some lists before comparison. */

@@ -27,14 +27,17 @@ export interface Opened {
 export class Transformer {
   private rules: readonly Rule[];
   private readonly known = new Map<string, readonly Provider[]>();
-  private readonly groupResourceOf: (storageResource: string) => GroupResource;
+  private readonly getGroupResource: (storageResource: string) => GroupResource;
   /** Called when there are new keys, since they may decrypt values that couldn't be read before. */
   onReplaced: () => void = () => {};
 
-  /** @param groupResourceOf maps the resource segment of an etcd key to its group and resource */
-  constructor(rules: readonly Rule[], groupResourceOf: (storageResource: string) => GroupResource) {
+  /** @param getGroupResource maps the resource segment of an etcd key to its group and resource */
+  constructor(
+    rules: readonly Rule[],
+    getGroupResource: (storageResource: string) => GroupResource,
+  ) {
     this.rules = rules;
-    this.groupResourceOf = groupResourceOf;
+    this.getGroupResource = getGroupResource;
   }
 
   /** Uses new keys from now on. */
@@ -45,7 +48,7 @@ export class Transformer {
   }
 
   seal(storageResource: string, key: string, value: Buffer): Buffer {
-    const [provider] = this.providersOf(storageResource) as [Provider];
+    const [provider] = this.listProviders(storageResource) as [Provider];
     if (provider === IDENTITY) return value;
     return Buffer.concat([Buffer.from(provider.prefix), provider.seal(value, Buffer.from(key))]);
   }
@@ -55,7 +58,7 @@ export class Transformer {
    * @throws ApiError InternalError if no provider can decrypt the value
    */
   open(storageResource: string, key: string, value: Buffer): Opened {
-    const providers = this.providersOf(storageResource);
+    const providers = this.listProviders(storageResource);
     for (const [index, provider] of providers.entries()) {
       if (
         provider === IDENTITY &&
@@ -86,10 +89,10 @@ export class Transformer {
     throw unreadable(key, new Error("no matching prefix found"));
   }
 
-  private providersOf(storageResource: string): readonly Provider[] {
+  private listProviders(storageResource: string): readonly Provider[] {
     let found = this.known.get(storageResource);
     if (!found) {
-      const groupResource = this.groupResourceOf(storageResource);
+      const groupResource = this.getGroupResource(storageResource);
       found = this.rules.find(({ resources }) =>
         resources.some((pattern) => matches(pattern, groupResource)),
       )?.providers ?? [IDENTITY];

@@ -100,13 +100,13 @@ export function isRegistryKey(key: Buffer): boolean {
  */
 export function toCacheChange(
   { revision, value, previous }: PastChange,
-  entryOf: (kv: KeyValue) => Entry,
+  decodeEntry: (kv: KeyValue) => Entry,
 ): Change {
-  const before = previous && entryOf(previous);
+  const before = previous && decodeEntry(previous);
   if (!value) {
     if (!before) throw apiError("Expired", `too old resource version: ${revision}`);
     return { type: "DELETED", entry: entryAt(before, revision), previous: before, revision };
   }
   const type = value.createRevision === value.modRevision ? "ADDED" : "MODIFIED";
-  return { type, entry: entryOf(value), previous: before, revision };
+  return { type, entry: decodeEntry(value), previous: before, revision };
 }

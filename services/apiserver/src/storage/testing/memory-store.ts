@@ -144,7 +144,7 @@ export class MemoryStore implements Used {
     return this.cache(resourceOfKey(key)).get(key);
   }
 
-  private revisionOf(key: string): number {
+  private getRevision(key: string): number {
     const cache = this.cache(resourceOfKey(key));
     return cache.unreadableValues.get(key)?.kv.modRevision ?? cache.get(key)?.revision ?? 0;
   }
@@ -158,7 +158,7 @@ export class MemoryStore implements Used {
     }
     const fault = this.faults(changes[0]!.key);
     if (fault === "not written") throw new RpcError(Code.RESOURCE_EXHAUSTED, "etcd is unavailable");
-    if (changes.some(({ key, revision }) => this.revisionOf(key) !== revision)) return false;
+    if (changes.some(({ key, revision }) => this.getRevision(key) !== revision)) return false;
     this.apply(changes, lease);
     this.writes++;
     if (fault === "no response") throw new RpcError(Code.UNAVAILABLE, "the response was lost");

@@ -164,13 +164,13 @@ function leafPage(bucket: Bucket, run: Run): Buffer {
   return out;
 }
 
-function branchPage(run: Run, children: Run[], keyOf: (i: number) => Buffer): Buffer {
+function branchPage(run: Run, children: Run[], getKey: (i: number) => Buffer): Buffer {
   const out = Buffer.alloc(run.pages * PAGE_BYTES);
   writePageHeader(out, 0, run.page, FLAGS.branch, run.to - run.from, run.pages);
   let data = PAGE_HEADER_BYTES + (run.to - run.from) * BRANCH_ELEMENT_BYTES;
   for (let i = run.from; i < run.to; i++) {
     const element = PAGE_HEADER_BYTES + (i - run.from) * BRANCH_ELEMENT_BYTES;
-    const key = keyOf(i);
+    const key = getKey(i);
     out.writeUInt32LE(data - element, element);
     out.writeUInt32LE(key.length, element + 4);
     out.writeBigUInt64LE(BigInt(children[i]!.page), element + 8);

@@ -218,7 +218,7 @@ export class UsageSource {
       const id = getStatsId(each);
       const name = labels[LABEL.containerName] ?? each.attributes?.metadata?.name ?? "";
       const observed = latest(seen, name);
-      const main = await this.processOf(id);
+      const main = await this.findProcess(id);
       const cgroup = main && (await readCgroup(main, id));
 
       pod.containers.push({
@@ -247,7 +247,7 @@ export class UsageSource {
   }
 
   /** Returns the container's init process. It is cached, unless it has counters, which change. */
-  private async processOf(id: string): Promise<MainProcess | undefined> {
+  private async findProcess(id: string): Promise<MainProcess | undefined> {
     if (this.processes.has(id)) return this.processes.get(id);
 
     try {

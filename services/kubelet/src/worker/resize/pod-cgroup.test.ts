@@ -10,7 +10,7 @@ test("a pod's cgroup is updated for a container that was resized while the kubel
   t.after(() => h.stop());
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
-  const specOf = (cpu: string) => ({
+  const buildSpec = (cpu: string) => ({
     containers: [
       {
         name: "c",
@@ -21,7 +21,7 @@ test("a pod's cgroup is updated for a container that was resized while the kubel
     ],
   });
   const quota = () => [...h.runtime.sandboxes.values()][0]?.config.linux?.resources?.cpuQuota;
-  await h.api.create(Pods, makePod("a", specOf("20m") as never));
+  await h.api.create(Pods, makePod("a", buildSpec("20m") as never));
   await eventually(
     "the container waits",
     () =>
@@ -33,7 +33,7 @@ test("a pod's cgroup is updated for a container that was resized while the kubel
   await h.api.patch(
     Pods,
     "a",
-    { type: "merge", body: { spec: specOf("40m") } },
+    { type: "merge", body: { spec: buildSpec("40m") } },
     { namespace: "default", subresource: "resize" },
   );
   h = await startHarness({ root: h.root, runtime: h.runtime, api: h.api });

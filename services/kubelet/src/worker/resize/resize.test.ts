@@ -130,11 +130,11 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
 });
 
 test("if the pod-level limits change, containers without limits inherit them", async () => {
-  const podOf = (cpu: string) => ({
+  const buildPod = (cpu: string) => ({
     resources: both(cpu, "256Mi"),
     containers: [container("whole", {})],
   });
-  await h.api.create(Pods, makePod("whole", podOf("100m") as never));
+  await h.api.create(Pods, makePod("whole", buildPod("100m") as never));
   await eventually("Running", () => status("whole")?.phase === "Running");
   assert.equal(
     h.runtime.byName("whole")!.config.linux!.resources!.memoryLimitInBytes,
@@ -143,7 +143,7 @@ test("if the pod-level limits change, containers without limits inherit them", a
   assert.equal(status("whole")!.qosClass, "Guaranteed");
 
   h.runtime.calls.length = 0;
-  await resizePod("whole", podOf("200m"));
+  await resizePod("whole", buildPod("200m"));
   await eventually(
     "the status",
     () =>
@@ -164,13 +164,13 @@ test("if the pod-level limits change, containers without limits inherit them", a
 
 test("a container that inherits its pod's limit restarts for a new one if its resizePolicy requires it", async () => {
   const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
-  const podOf = (cpu: string) => ({
+  const buildPod = (cpu: string) => ({
     resources: both(cpu),
     containers: [container("heir", {}, { resizePolicy })],
   });
-  await h.api.create(Pods, makePod("heir", podOf("10m") as never));
+  await h.api.create(Pods, makePod("heir", buildPod("10m") as never));
   await eventually("Running", () => status("heir")?.phase === "Running");
-  await resizePod("heir", podOf("20m"));
+  await resizePod("heir", buildPod("20m"));
   await eventually(
     "the restart",
     () =>
@@ -224,13 +224,13 @@ test("a pod's cgroup has the sum of its containers' resources, and grows before 
 });
 
 test("a pod with only pod-level requests doesn't keep its container at the old limit", async () => {
-  const podOf = (cpu: string) => ({
+  const buildPod = (cpu: string) => ({
     resources: { requests: { cpu: "10m" } },
     containers: [container("capped", { requests: { cpu: "10m" }, limits: { cpu } })],
   });
-  await h.api.create(Pods, makePod("capped", podOf("20m") as never));
+  await h.api.create(Pods, makePod("capped", buildPod("20m") as never));
   await eventually("Running", () => status("capped")?.phase === "Running");
-  assert.deepEqual(await quotasOfResize("capped", podOf("40m")), [
+  assert.deepEqual(await quotasOfResize("capped", buildPod("40m")), [
     "sandbox 4000",
     "capped 4000",
     "sandbox 4000",
@@ -238,14 +238,14 @@ test("a pod with only pod-level requests doesn't keep its container at the old l
 });
 
 test("containers are resized even if the runtime has no cgroup for their pod", async () => {
-  const podOf = (cpu: string) => ({
+  const buildPod = (cpu: string) => ({
     resources: { requests: { cpu: "10m" } },
     containers: [container("bare", { requests: { cpu: "10m" }, limits: { cpu } })],
   });
-  await h.api.create(Pods, makePod("bare", podOf("10m") as never));
+  await h.api.create(Pods, makePod("bare", buildPod("10m") as never));
   await eventually("Running", () => status("bare")?.phase === "Running");
   h.runtime.sandboxes.get(h.runtime.byName("bare")!.sandboxId)!.config.linux!.resources = undefined;
-  assert.deepEqual(await quotasOfResize("bare", podOf("20m")), ["bare 2000"]);
+  assert.deepEqual(await quotasOfResize("bare", buildPod("20m")), ["bare 2000"]);
 });
 
 test("the memory limit of one container isn't that of the whole pod, if another container has none", async () => {

@@ -285,13 +285,14 @@ function recordResizeEvent(
   what: keyof typeof REASONS,
   error?: string,
 ): void {
-  const summaryOf = ({ name, resources }: Container) => ({
+  const summarizeContainer = ({ name, resources }: Container) => ({
     name,
     resources: { limits: resources?.limits, requests: resources?.requests },
   });
   const summary = {
-    initContainers: initContainers(pod).length > 0 ? initContainers(pod).map(summaryOf) : undefined,
-    containers: mainContainers(pod).map(summaryOf),
+    initContainers:
+      initContainers(pod).length > 0 ? initContainers(pod).map(summarizeContainer) : undefined,
+    containers: mainContainers(pod).map(summarizeContainer),
     generation: pod.metadata.generation ?? 0,
     error,
   };

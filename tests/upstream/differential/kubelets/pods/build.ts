@@ -60,8 +60,8 @@ export const environment = (...env: object[]): Json => pod(FOREVER, {}, variable
 export const each = <T>(
   prefix: string,
   table: Record<string, T>,
-  podOf: (entry: T) => Json,
+  buildPod: (entry: T) => Json,
 ): Pods =>
   Object.fromEntries(
-    Object.entries(table).map(([name, entry]) => [`${prefix}-${name}`, podOf(entry)]),
+    Object.entries(table).map(([name, entry]) => [`${prefix}-${name}`, buildPod(entry)]),
   );

@@ -166,14 +166,14 @@ function withTimestamps(
   old: CertificateSigningRequest,
   nowMs: number,
 ) {
-  const keyOf = ({ type, status }: { type: string; status: string }) =>
+  const getKey = ({ type, status }: { type: string; status: string }) =>
     JSON.stringify([type, status]);
   const before = new Map(
-    (old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]),
+    (old.status?.conditions ?? []).toReversed().map((each) => [getKey(each), each]),
   );
   const now = rfc3339(nowMs);
   return (csr.status?.conditions ?? []).map((each) => {
-    const same = before.get(keyOf(each));
+    const same = before.get(getKey(each));
     return {
       ...each,
       lastUpdateTime: each.lastUpdateTime ?? now,

@@ -11,18 +11,18 @@ const ANNOTATION = "kubernetes.io/limit-ranger";
  * (upstream's LimitRanger).
  */
 export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin {
-  const rangesOf = (namespace: string) => cachedObjects(store, "limitranges", namespace);
+  const listRanges = (namespace: string) => cachedObjects(store, "limitranges", namespace);
   return {
     name: "LimitRanger",
     mutate(attributes, object, old) {
       if (attributes.definition.resource !== "pods" || !appliesTo(attributes, old)) return;
-      for (const range of rangesOf(attributes.namespace)) {
+      for (const range of listRanges(attributes.namespace)) {
         applyContainerDefaults(range, object as Pod);
       }
     },
     validate(attributes, object, old) {
       if (!object || !appliesTo(attributes, old)) return;
-      for (const range of rangesOf(attributes.namespace)) {
+      for (const range of listRanges(attributes.namespace)) {
         const found =
           attributes.definition.resource === "pods"
             ? podViolations(range, object as Pod)

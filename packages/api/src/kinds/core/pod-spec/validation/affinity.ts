@@ -188,9 +188,10 @@ export function validateSpread(
   field: string,
   errors: FieldErrors,
 ): void {
-  const pairOf = (topologyKey?: string, action?: string) => JSON.stringify([topologyKey, action]);
+  const getPairKey = (topologyKey?: string, action?: string) =>
+    JSON.stringify([topologyKey, action]);
   const lastIndexes = new Map(
-    constraints.map((each, index) => [pairOf(each.topologyKey, each.whenUnsatisfiable), index]),
+    constraints.map((each, index) => [getPairKey(each.topologyKey, each.whenUnsatisfiable), index]),
   );
 
   constraints.forEach((constraint, index) => {
@@ -206,7 +207,7 @@ export function validateSpread(
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
 
-    const isDuplicate = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
+    const isDuplicate = (lastIndexes.get(getPairKey(topologyKey, action)) ?? -1) > index;
     if (isDuplicate) {
       errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
     }
