@@ -80,7 +80,7 @@ export function memberTlsOptions(tls: TlsFields, addresses: readonly string[]) {
 export const parseAddress = (address: string): URL =>
   new URL(address.includes("://") ? address : `tcp://${address}`);
 
-/** Returns the configured address, or that of the replica which the request names. */
+/** Returns the configured address, or the address of the replica which the request names. */
 export function routeRequest(address: string, { replica, port }: Request): URL {
   const url = parseAddress(address);
   if (replica) url.hostname = urlHost(replica);

@@ -92,8 +92,8 @@ async function readAll({ streams }: JetStreamManager, stream: string): Promise<n
 }
 
 /**
- * Reads one server's copy. A consumer reads that of the server on which it is placed, which
- * JetStream chooses at random.
+ * Reads one server's copy. A consumer reads the copy on the server where the consumer is placed,
+ * which JetStream chooses at random.
  */
 async function readCopy(
   manager: JetStreamManager,

@@ -105,7 +105,7 @@ export function planExtras(
 }
 
 /**
- * Returns the extra components, with their users and flags. The users are those of a kubeadm
+ * Returns the extra components, with their users and flags. The users are the same as in a kubeadm
  * cluster, so that the webhooks under test see the names that they see in production.
  */
 function listComponents(

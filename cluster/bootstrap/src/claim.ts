@@ -43,7 +43,7 @@ const getPairedFile = (file: string): string =>
 /**
  * Finds the keys and kubeconfigs that a new control plane would overwrite. Users may bring CAs,
  * which are used if they are complete.
- * @param downloadsCAs whether the CAs are replaced by those of the cluster
+ * @param downloadsCAs whether the CAs are replaced by the cluster's CAs
  */
 export function foreignKeyChecks(
   { host }: HostLayout,

@@ -10,7 +10,7 @@ export interface Terminal {
   prompt(question: string): Promise<string>;
 }
 
-/** Runs a phase of a command. Its errors name the phase, as those of kubeadm do. */
+/** Runs a phase of a command. Its errors name the phase, as kubeadm's errors do. */
 export async function phase<T>(name: string, fn: () => T | Promise<T>): Promise<T> {
   try {
     return await fn();

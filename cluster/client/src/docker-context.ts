@@ -16,8 +16,8 @@ export const dockerConfigDir = ({ dockerConfig, home }: DockerEnvironment): stri
   dockerConfig ?? join(home, ".docker");
 
 /**
- * Returns the endpoint that the docker command would use: DOCKER_HOST, or else that of the context
- * named by DOCKER_CONTEXT or by `currentContext` in config.json.
+ * Returns the endpoint that the docker command would use: DOCKER_HOST, or else the endpoint of the
+ * context named by DOCKER_CONTEXT or by `currentContext` in config.json.
  * @throws UsageError if that context doesn't exist
  */
 export function dockerEndpoint(env: DockerEnvironment): string {

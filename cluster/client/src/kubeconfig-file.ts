@@ -34,7 +34,7 @@ export function readKubeconfig(file: string): KubeconfigText {
 export const findContextFile = (files: readonly string[], context: string): string | undefined =>
   files.find((file) => readKubeconfig(file).get("context", context));
 
-/** Returns the context that kubectl uses: that of the first file that names one. */
+/** Returns the context that kubectl uses: the current context of the first file that names one. */
 export const currentContextIn = (files: readonly string[]): string | undefined =>
   files.map((file) => readKubeconfig(file).currentContext).find((name) => name !== "");
 

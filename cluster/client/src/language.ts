@@ -4,7 +4,7 @@ import { UsageError } from "./errors.ts";
 const LANGUAGES: readonly Language[] = ["en", "es"];
 
 /**
- * Returns the requested language, or else that of the locale if it is supported.
+ * Returns the requested language, or else the locale's language if it is supported.
  * @throws UsageError
  */
 export function resolveLanguage(

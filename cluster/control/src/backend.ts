@@ -48,8 +48,8 @@ export interface FaultBackend {
  * and the playground implement it.
  *
  * Methods throw a `UsageError` for requests that the cluster can't serve. The RPC of an optional
- * method that is missing fails with UNIMPLEMENTED, except that of `prepareFaults`, which then has
- * nothing to do.
+ * method that is missing fails with UNIMPLEMENTED, except for the RPC of `prepareFaults`, which
+ * then has nothing to do.
  */
 export interface ControlBackend extends FaultBackend {
   readonly clock: Clock;

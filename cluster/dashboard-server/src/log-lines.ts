@@ -62,7 +62,7 @@ export function logRoutes(live: LiveTable, readLog: ReadLog): Record<string, Rou
 /**
  * Returns the last `count` lines written up to `until`.
  * @param text a log in CRI format, or JSON lines with a `time` field as Docker and the cluster's
- *   components write them. Lines without a time inherit that of the previous line
+ *   components write them. Lines without a time inherit the time of the previous line
  */
 export function linesUntil(text: string, until: number, count: number): LogLine[] {
   const lines = text.split("\n").filter((line) => line !== "");

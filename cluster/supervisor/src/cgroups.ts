@@ -38,7 +38,7 @@ export function setCgroupWeight(parent: string, processes: number, root = ROOT):
   }
 }
 
-/** Moves a kubelet or a container runtime into its node's cgroup, next to that of the pods. */
+/** Moves a kubelet or a container runtime into its node's cgroup, next to the pods' cgroup. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
     const dirs = openCgroups(parent, root).create("daemons", undefined);

@@ -62,7 +62,7 @@ function limitSettings(
   directory: string,
 ): [file: string, value: string][] {
   const quotaUs = cpuMillicores && (cpuMillicores * CPU_PERIOD_US) / 1000;
-  // In v1, the limit of memory plus swap can never be below that of memory.
+  // In v1, the limit of memory plus swap can never be below the memory limit.
   const v1Memory = ["memory.limit_in_bytes", "memory.memsw.limit_in_bytes"];
   const present = join(directory, "memory.limit_in_bytes");
   const isRaised =

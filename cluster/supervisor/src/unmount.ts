@@ -13,7 +13,7 @@ export const unmountAll = (dir: string, log: Logger): Promise<void> =>
 
 /**
  * Unmounts everything below a directory that is about to be deleted. A recursive delete would
- * follow a remaining mount into files that aren't ours, such as those of a hostPath volume.
+ * follow a remaining mount into files that aren't ours, such as the files of a hostPath volume.
  * @param entries relative paths, if only these are deleted. Their symlinks aren't followed
  * @throws Error if a mount remains
  */

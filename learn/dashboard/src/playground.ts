@@ -48,7 +48,7 @@ const windows: Windows = new Windows({
   worker,
   loadEditor: () => import("./windows/code-editor.ts"),
 });
-// The address is that of the current drill, so that a reload resumes it.
+// The page's URL links to the current drill, so that a reload resumes the drill.
 const drillLink = computed(() => cluster.scenario.info.value.drill);
 effect(() => {
   const link = drillLink.value;

@@ -74,7 +74,7 @@ function listGroups(
 /**
  * Returns the definitions of all built-in kinds.
  * @param adapt may change definitions. The API server adds checks of its own to some kinds.
- * @param optional those of `OPTIONAL_RESOURCES` to serve as well
+ * @param optional the entries of `OPTIONAL_RESOURCES` to serve as well
  */
 export function builtinDefinitions(
   adapt: (def: ResourceDefinition) => ResourceDefinition = (def) => def,

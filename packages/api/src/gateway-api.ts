@@ -62,7 +62,7 @@ export interface Gateway extends Namespaced<KubeObject> {
 }
 export const Gateways = resourceType<Gateway>(GATEWAY_GROUP, "v1", "gateways", "Gateway");
 
-/** An object reference. The namespace defaults to that of the referring object. */
+/** An object reference. The namespace defaults to the namespace of the referring object. */
 export interface Reference {
   group?: string;
   kind?: string;

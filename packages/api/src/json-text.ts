@@ -6,7 +6,7 @@ const escapeCharacter = (char: string): string =>
 
 /**
  * Writes JSON with the same bytes as Go's encoder, which escapes `<`, `>`, `&` and two line
- * separators. Some clients compare the bytes: `kubectl rollout undo` compares those of
+ * separators. Some clients compare the bytes: `kubectl rollout undo` compares the bytes of
  * ControllerRevisions to see whether anything would change.
  */
 export const jsonText = (value: unknown): string => escapedAsInGo(JSON.stringify(value));

@@ -582,8 +582,8 @@ const kindConflict = (def: ResourceDefinition, live: KubeObject, problem: string
   conflict({ ...def, group: def.storage?.group ?? def.group, resource: def.kind }, live, problem);
 
 /**
- * Returns the object's finalizers with those of the garbage collector set by the propagation policy
- * (upstream: deletionFinalizersForGarbageCollection).
+ * Returns the object's finalizers with the garbage collector's finalizers set according to the
+ * propagation policy (upstream: deletionFinalizersForGarbageCollection).
  */
 function finalizersFor(
   def: ResourceDefinition,

@@ -202,7 +202,9 @@ export function compareQuantity(a: Quantity, b: Quantity): number {
   return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
 }
 
-/** Returns the sum in the format of `a`, or in that of `b` if `a` is zero, as upstream does. */
+/**
+ * Returns the sum in the format of `a`, or in the format of `b` if `a` is zero, as upstream does.
+ */
 export function addQuantity(a: Quantity, b: Quantity): Quantity {
   return { nanos: a.nanos + b.nanos, format: a.nanos === 0n ? b.format : a.format };
 }

@@ -21,7 +21,7 @@ export interface CompileOptions {
    * The variables that the expression may use, with their types. DYN stands for an unknown type.
    */
   variables: Readonly<Record<string, CelType>>;
-  /** Functions in addition to those of every Kubernetes API server. */
+  /** Functions in addition to the functions that every Kubernetes API server has. */
   libraries?: readonly Library[];
   /** The types that `Name{field: value}` can create (default: none). */
   messages?: MessageTypes;
@@ -66,7 +66,7 @@ export function compile(expression: string, options: CompileOptions): Program {
 
 /**
  * Compiles an expression and estimates the most that a run can cost (cost/estimate.ts). Values
- * without a declaration of their own use that of the variable named `root`.
+ * without a declaration of their own use the declaration of the variable named `root`.
  * @throws CompileError
  */
 export function compileWithCost(

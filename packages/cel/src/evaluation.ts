@@ -70,8 +70,8 @@ export class Evaluation {
   }
 
   /**
-   * Counts work that isn't part of the cost, so that costs stay those of upstream. Call it before
-   * doing the work.
+   * Counts work that isn't part of the cost, so that costs stay the same as upstream's. Call it
+   * before doing the work.
    * @throws WorkLimitError if there was too much
    */
   work(chars: number): void {

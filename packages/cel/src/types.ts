@@ -7,7 +7,7 @@ export type CelType =
   /** A `nullable` type is checked like any other, but its values may be null at run time. */
   | { kind: "simple"; name: SimpleName; maxSize?: number; nullable?: true }
   | { kind: "list"; element: CelType; unordered?: boolean; maxSize?: number }
-  // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of
+  // With `sizedFields`, estimates know the size of `map.key`, too, and not only the size of
   // `map["key"]`.
   | { kind: "map"; key: CelType; value: CelType; maxSize?: number; sizedFields?: true }
   | ObjectType

@@ -148,8 +148,8 @@ export class EntryMap extends MapValue {
 }
 
 /**
- * The value of `Name{field: value}`. Its fields can be read like those of a map, but only values of
- * the same type are equal.
+ * The value of `Name{field: value}`. Its fields can be read like the entries of a map, but only
+ * values of the same type are equal.
  */
 export class MessageValue extends EntryMap {
   private readonly ownTypeName: string;

@@ -16,7 +16,7 @@ export function buildNodes(nodes: readonly NodeDoc[]): NodeSpec[] {
 
   const specs: NodeSpec[] = [];
   for (const node of ordered) {
-    // Generated names must differ from all names in the file, including those of later nodes.
+    // Generated names must differ from all names in the file, including the names of later nodes.
     const others = names
       .filter((name) => name !== node.name)
       .map((name) => ({ name, role: node.role, address: "" }));

@@ -16,8 +16,8 @@ export const FAILOVER_MODES = ["default", "fast"] as const;
 export type Failover = (typeof FAILOVER_MODES)[number];
 
 /**
- * The processes that have shortcuts. "control-plane-kubelet" gets its flags in addition to those of
- * "kubelet".
+ * The processes that have shortcuts. "control-plane-kubelet" gets its flags in addition to the
+ * flags of "kubelet".
  */
 export type Tunable =
   | ComponentName

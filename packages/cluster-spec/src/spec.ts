@@ -320,8 +320,8 @@ export const listCreatedAs = (spec: Pick<ClusterSpec, "nodes">, role: Role): Nod
 export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
 /**
- * Returns the duration of a node's lease. Hollow nodes need that of the kubelets, because the node
- * lifecycle controller expects it.
+ * Returns the duration of a node's lease. Hollow nodes need the same duration as the kubelets,
+ * because the node lifecycle controller expects it.
  */
 export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
   Number(

@@ -79,7 +79,8 @@ export class ClusterSnapshot {
   }
 
   /**
-   * Returns an object's events, newest first. Excludes those of earlier objects with the same name.
+   * Returns an object's events, newest first. Excludes the events of earlier objects with the same
+   * name.
    */
   events({ kind, metadata }: KubeObject): readonly Event[] {
     // Node events are in the "default" namespace, and some use the node's name as its UID.

@@ -151,7 +151,7 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
   };
 }
 
-/** Returns a cgroup's directory and those of all its descendants, parents first. */
+/** Returns a cgroup's directory and the directories of all its descendants, parents first. */
 function withDescendants(dir: string): string[] {
   if (!existsSync(dir)) return [];
   const inner = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());

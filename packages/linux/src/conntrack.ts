@@ -1,5 +1,5 @@
 // Watches and deletes entries of the connection tracking table over netlink, so that hosts don't
-// need the conntrack program. The constants are those of linux/netfilter/nfnetlink_conntrack.h.
+// need the conntrack program. The constants come from linux/netfilter/nfnetlink_conntrack.h.
 import { closeSync, read, readSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { formatIp, hasErrorCode } from "@flotilla/base";

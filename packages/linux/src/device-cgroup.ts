@@ -69,7 +69,7 @@ const MAX_MINOR = 2 ** 20 - 1;
 const NAME = { sizeBytes: 16, offsetInLoad: 48, offsetInInfo: 64 };
 const ATTRIBUTES_BYTES = 128;
 
-/** Distinguishes our filters from those of container engines and systemd. */
+/** Distinguishes our filters from the filters of container engines and systemd. */
 const FILTER_NAME = "flotilla_node";
 
 function replaceFilter(directory: string, rules: readonly DeviceRule[]): void {

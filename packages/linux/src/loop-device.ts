@@ -158,7 +158,7 @@ export function attachFile(device: number, file: number): void {
 /**
  * Moves an open loop device past the end of its file, so that all its I/O fails. A process with an
  * open file keeps the old file system alive, and the kernel would later write its stale metadata
- * over that of the new one.
+ * over the new file system's metadata.
  */
 export function disconnectLoopDevice(device: number): void {
   const info = readInfo(device);

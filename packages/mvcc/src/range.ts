@@ -11,8 +11,8 @@ export function range(store: Store, query: RangeQuery): RangeResult {
     query.maxModRevision > 0 ||
     query.minCreateRevision > 0 ||
     query.maxCreateRevision > 0;
-  // The limit applies after sorting, so all keys are needed unless the order is that of ascending
-  // keys.
+  // The limit applies after sorting, so all keys are needed unless the query sorts by ascending
+  // key.
   const sorted =
     query.sort && !(query.sort.target === "key" && !query.sort.descending) ? query.sort : undefined;
   const collectAll = filtered || sorted !== undefined;

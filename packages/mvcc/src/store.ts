@@ -207,8 +207,8 @@ export class Store {
 
   /**
    * Returns the versions for a snapshot at `revision`, beginning with the first key after `after`.
-   * Those of one key go from old to new. A call returns about `maxBytes` bytes, and an empty list
-   * at the end. `hold` must be in effect until then.
+   * The versions of one key go from old to new. A call returns about `maxBytes` bytes, and an empty
+   * list at the end. `hold` must be in effect until then.
    */
   export(after: Bytes | undefined, revision: number, maxBytes: number): Version[] {
     const out: Version[] = [];
@@ -226,8 +226,8 @@ export class Store {
   }
 
   /**
-   * Adds a version from a snapshot. Those of one key must come from old to new. `finishImport` must
-   * follow.
+   * Adds a version from a snapshot. The versions of one key must come from old to new.
+   * `finishImport` must follow.
    */
   import(v: VersionFields): void {
     const prev = this.index.get(v.key);

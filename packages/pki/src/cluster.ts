@@ -31,7 +31,10 @@ export function createClusterCas(env: IssueEnv): ClusterCas {
 export interface ControlPlaneNames {
   node: string;
   address: string;
-  /** Extra SANs of the API server: those of the load balancer and of the kubernetes Service. */
+  /**
+   * Extra SANs of the API server: the names and addresses of the load balancer and of the
+   * kubernetes Service.
+   */
   extra: readonly string[];
 }
 

@@ -1,5 +1,5 @@
 // The feature gates of Kubernetes 1.36 by their defaults, from its versioned_feature_list.yaml and
-// those of client-go and component-base.
+// the feature gates of client-go and component-base.
 
 export const ON_BY_DEFAULT: readonly string[] = [
   "APIResponseCompression",

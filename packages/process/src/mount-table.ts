@@ -111,9 +111,10 @@ const withRealParent = (path: string): string | undefined =>
   );
 
 /**
- * Returns those of `points` that must become slave mounts (`mount --make-rslave`) before all of
- * `points` are unmounted. A bind mount of a shared mount gets copies of what is later mounted in
- * its source, and unmounting such a copy unmounts the original, too (mount_namespaces(7)).
+ * Returns the mount points in `points` that must become slave mounts (`mount --make-rslave`) before
+ * all of `points` are unmounted. A bind mount of a shared mount gets copies of what is later
+ * mounted in its source, and unmounting such a copy unmounts the original, too
+ * (mount_namespaces(7)).
  */
 export function mountsThatPropagate(points: readonly string[]): string[] {
   if (points.length === 0) return [];

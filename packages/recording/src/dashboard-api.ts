@@ -49,7 +49,9 @@ export interface History {
   start: number;
   /** Events between `from` and `to`, oldest first. */
   events: ClusterEvent[];
-  /** If true, there were too many events, and those of the least important rows were left out. */
+  /**
+   * If true, there were too many events, and the events of the least important rows were left out.
+   */
   thinned: boolean;
 }
 

@@ -7,7 +7,7 @@ import type { Key } from "./entries.ts";
 interface Timestamped {
   /**
    * Unix milliseconds, accurate to 10 ms: all sources share the host's clock. Some events are
-   * reported late, so a frame may contain events older than those of the previous frame.
+   * reported late, so a frame may contain events older than the events of the previous frame.
    */
   at: number;
 }
@@ -216,7 +216,7 @@ export interface EndpointsChanged extends Timestamped {
 /**
  * The result of a flotillad probe, reported only when it changes. The "api" probe reads objects,
  * and the "writes" probe writes one. For "writes", the time of `ok: false` is the start of the
- * first failed write, and that of `ok: true` is the next success.
+ * first failed write, and the time of `ok: true` is the next success.
  */
 export interface ProbeResult extends Timestamped {
   type: "probe";

@@ -242,8 +242,8 @@ export function createCore(deps: CoreDeps, config: Config): Core {
 }
 
 /**
- * Creates the metrics of requests. Their registry also has those of the process and of storage, and
- * other parts add theirs to it.
+ * Creates the metrics of requests. Their registry also has the metrics of the process and of
+ * storage, and other parts add theirs to it.
  */
 function createMetrics(clock: Clock, store: EtcdStore, definitions: Definitions): RequestMetrics {
   const requestMetrics = new RequestMetrics(clock, servedBy(definitions));

@@ -66,7 +66,7 @@ interface Link {
  */
 export async function readMainAddresses(): Promise<Partial<Record<IpFamily, string>>> {
   // os.networkInterfaces() omits an interface without a carrier, and the kernel can take a second
-  // to report that of a new one.
+  // to report a new interface's carrier.
   const links: Link[] = JSON.parse(await run(["ip", "-json", "address"]));
   const listAddresses = (name: string | undefined) =>
     (links.find(({ ifname }) => ifname === name)?.addr_info ?? [])

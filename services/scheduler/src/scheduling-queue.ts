@@ -39,7 +39,7 @@ type QueueState =
 interface Entry {
   pod: Pod;
   /**
-   * The pod's position among those of the same priority. Increases with each new pod and each
+   * The pod's position among pods of the same priority. Increases with each new pod and each
    * failure, so that a pod that always fails can't starve the others.
    */
   order: number;

@@ -16,7 +16,10 @@ export const podSpan = (clock: Clock, pod: Pod, more?: SpanAttributes): SpanOpti
   },
 });
 
-/** Describes a decision. The results are those of the metric scheduler_schedule_attempts_total. */
+/**
+ * Describes a decision. The results are the same as in the metric
+ * scheduler_schedule_attempts_total.
+ */
 export function decisionAttributes(decision: Decision): SpanAttributes {
   if (decision.kind === "failed") return { result: "error" };
   if (decision.kind === "none") {

@@ -71,8 +71,8 @@ export class Copies {
   private count = 0;
 
   /**
-   * @param prefix begins the names of the copies' namespaces. The main copy keeps those of the
-   *   manifests if they are free, since an image may have an address built in
+   * @param prefix begins the names of the copies' namespaces. The main copy keeps the manifests'
+   *   namespaces if they are free, since an image may have an address built in
    */
   constructor(prefix: string, deps: CopiesDeps) {
     this.prefix = prefix;

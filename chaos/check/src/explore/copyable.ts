@@ -91,8 +91,9 @@ export function findFixedAddress(spec: Spec, objects: readonly KubeObject[]): st
 
 /**
  * Returns an experiment that runs on a copy, as it is.
- * @param objects the application's, whose Services the experiment may name
- * @param suffix sets its clients' pods and its faults apart from those of other copies
+ * @param objects the application's objects, whose Services the experiment may name
+ * @param suffix sets the experiment's client pods and faults apart from the pods and faults of
+ *   other copies
  */
 export function relocateExperiment(
   experiment: Experiment,

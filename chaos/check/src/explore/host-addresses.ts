@@ -5,8 +5,8 @@ import { isIP } from "node:net";
 import type { ExperimentWithoutFaults } from "@flotilla/chaos-experiment";
 
 /**
- * Matches the DNS name of a Service. Without "svc", a name such as "shop.localhost" could be that
- * of any host.
+ * Matches the DNS name of a Service. Without "svc", a name such as "shop.localhost" could refer to
+ * any host.
  */
 const SERVICE_NAME = /^[a-z0-9-]+\.[a-z0-9-]+\.svc(\.cluster\.local)?$/;
 

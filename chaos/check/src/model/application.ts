@@ -1,4 +1,5 @@
-// What a check knows about an application. Namespaces are those of its manifests, not of a copy.
+// What a check knows about an application. Namespaces are named as in the application's manifests,
+// not as in a copy.
 import type {
   Container,
   Deployment,

@@ -56,8 +56,8 @@ export const getRecoveryMs = ({ limits }: CheckConfig, { startupMs }: Behavior):
 const getPodLabels = ({ object }: Workload) => object.spec.template.metadata?.labels ?? {};
 
 /**
- * Builds a selector for a workload's pods. Its own selector may also match those of a canary or a
- * Job.
+ * Builds a selector for a workload's pods. The workload's own selector may also match the pods of a
+ * canary or a Job.
  */
 function select(workload: Workload, { workloads, placement }: ExperimentInput): PodSelector {
   const { selector } = workload.object.spec;

@@ -29,7 +29,7 @@ interface Clue {
   system: System;
   server: Server;
   /**
-   * Whether the image is one of the system's. The port alone may also be that of a proxy, or of
+   * Whether the image is one of the system's. The port alone may also belong to a proxy, or to
    * something that is only compatible.
    */
   hasImage: boolean;

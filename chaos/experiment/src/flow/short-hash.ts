@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 const LENGTH = 5;
 
-/** A deterministic five-character suffix, like that of generated names. */
+/** Returns a deterministic five-character suffix, like the suffix of generated names. */
 export function shortHash(text: string): string {
   const bytes = createHash("sha256").update(text).digest();
   return Array.from(

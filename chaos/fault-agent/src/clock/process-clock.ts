@@ -35,7 +35,7 @@ interface PatchSite {
   memory: number;
   /** Address of the patch. */
   patchAddress: number;
-  /** Addresses of the functions, with those of their replacements. */
+  /** The address of each function, and the address of its replacement. */
   functions: { from: number; to: number }[];
 }
 

@@ -17,7 +17,9 @@ export interface FaultyDeps {
   random: Random;
   /** The active rules. The caller adds and removes them. */
   rules: ReadonlySet<Rule>;
-  /** Returns the path of an inode in the container, or that of a name in it. */
+  /**
+   * Returns the path of an inode in the container, or the path of the entry `name` in that inode.
+   */
   getPath(inode: number, name?: ByteString): string;
 }
 

@@ -9,7 +9,7 @@ export type HeaderList = readonly (readonly [name: string, value: string])[];
 export const headerList = (raw: readonly string[]): HeaderList =>
   raw.filter((_, i) => i % 2 === 0).map((name, i) => [name, raw[2 * i + 1] ?? ""] as const);
 
-/** Replaces headers, and then adds those of the patch. */
+/** Replaces headers, and then adds the patch's headers. */
 export function changeHeaders(
   headers: HeaderList,
   { replace, patch }: Pick<HttpFault, "replace" | "patch">,
@@ -22,7 +22,8 @@ export function changeHeaders(
 const pair = ({ name, value }: NameValue) => [name, value] as const;
 
 /**
- * Replaces the path and individual query parameters of a URL, and then appends those of the patch.
+ * Replaces the path and individual query parameters of a URL, and then appends the patch's query
+ * parameters.
  */
 export function changeUrl(
   url: string,

@@ -39,7 +39,10 @@ export interface ReportOptions extends CommonOptions {
   open?: boolean;
 }
 
-/** Runs `flotilla chaos report`, which lists all reports, or those of one experiment over time. */
+/**
+ * Runs `flotilla chaos report`, which lists all reports, or the reports of one experiment over
+ * time.
+ */
 export async function showReports(
   { hostEnv, print, printErr }: Context,
   options: ReportOptions,

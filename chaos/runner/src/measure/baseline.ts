@@ -12,8 +12,9 @@ const WINDOW_SIZE = 40;
 const STANDARD_ERRORS = 2;
 
 /**
- * Returns a workload's series without the failures that are like those of its baseline: they have
- * the same error, and aren't significantly more frequent. Other series are returned as they are.
+ * Returns a workload's series without the failures that resemble the failures in its baseline: they
+ * have the same error, and aren't significantly more frequent. Other series are returned as they
+ * are.
  * @param faultsEndedMs the rate is measured separately after it, so that an outage doesn't count
  *   against what follows it
  */

@@ -75,14 +75,15 @@ export interface Metrics {
    */
   downtime?: number;
   /**
-   * The time from the acknowledgment of a workload's first lost write to that of its last (RPO).
+   * The time from the acknowledgment of a workload's first lost write to the acknowledgment of its
+   * last lost write (RPO).
    */
   dataLoss?: number;
   /** Number of requests that failed, of all loads and workloads. */
   failedRequests?: number;
   /**
-   * The percentage of failed requests. This and the latencies are those of the worst HTTP load and
-   * kind of connection.
+   * The percentage of failed requests. This rate and the latencies come from the worst HTTP load
+   * and kind of connection.
    */
   errorRate?: number;
   latencyP50?: number;

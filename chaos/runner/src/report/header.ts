@@ -35,7 +35,7 @@ const card = (label: string, value: string, note: string, { isBad }: { isBad: bo
   `<div class="card${isBad ? " over" : ""}"><span class="sentence">${e(label)}</span><b>${e(value)}</b><small>${e(note)}</small></div>`;
 
 /**
- * Renders the few figures that matter most. They are those of the run in the headline, or the
+ * Renders the few figures that matter most. They come from the run in the headline, or are the
  * medians if all runs passed.
  */
 export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: Story): string {

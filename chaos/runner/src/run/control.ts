@@ -45,7 +45,7 @@ export interface Control {
    */
   renew(id: string, leaseMs: number): Promise<ActiveFault | "lost" | "healed">;
   heal(id: string): Promise<ActiveFault | undefined>;
-  /** Heals all faults of an owner, which may be those of an earlier process. */
+  /** Heals all faults of an owner, including faults that an earlier process injected. */
   healOwned(owner: string): Promise<void>;
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls(namespace: string, name: string): Promise<string[]>;

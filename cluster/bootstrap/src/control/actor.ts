@@ -42,7 +42,7 @@ export class HostActor {
       const pod = await this.api.get(Pods, name, { namespace }).catch(ignoreNotFound);
       if (!pod?.spec.nodeName) throw new UsageError(`no container of ${target} is running`);
 
-      // A mirror pod's UID differs from that of its static pod.
+      // A mirror pod's UID differs from the UID of its static pod.
       const uid =
         pod.metadata.annotations?.["kubernetes.io/config.mirror"] ?? pod.metadata.uid ?? "";
       const message = await actOnPod(await this.hosts.find(pod.spec.nodeName), uid, target, action);

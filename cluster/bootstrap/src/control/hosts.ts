@@ -21,7 +21,7 @@ export class HostNode implements AgentNode {
   constructor(node: Node, socket: string, clock: Clock) {
     this.name = node.metadata.name ?? "";
     this.address = getInternalIp(node);
-    // Behind NAT, its packets can't be told apart from those of other hosts there.
+    // Behind NAT, this host's packets can't be told apart from the packets of other hosts there.
     this.peerAddress = isBehindNat(node) ? "" : this.address;
     this.socket = socket;
     this.channel = new Channel(`unix://${socket}`, { clock });

@@ -32,7 +32,10 @@ const SAMPLED: readonly ResourceType[] = [Pods, Nodes, Events];
  * the pods' conditions.
  */
 const WARNINGS = "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling";
-/** The field selector for normal events. It omits those of pods and nodes, which are nearly all. */
+/**
+ * The field selector for normal events. It omits events about pods and nodes, which make up nearly
+ * all normal events.
+ */
 const NORMAL_EVENTS = "type=Normal,involvedObject.kind!=Pod,involvedObject.kind!=Node";
 
 /**

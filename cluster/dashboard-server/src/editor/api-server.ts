@@ -5,7 +5,7 @@ import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import { query, resourcePath } from "@flotilla/client/rest/paths.ts";
 
 /**
- * The editor's User-Agent. Its requests appear on the timeline, unlike those of flotillad itself.
+ * The editor's User-Agent. Its requests appear on the timeline, unlike flotillad's own requests.
  */
 const CLIENT = "dashboard";
 

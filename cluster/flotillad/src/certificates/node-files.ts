@@ -52,8 +52,8 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
 }
 
 /**
- * Writes those of a node's certificates and kubeconfigs that are missing, with the same names as
- * kubeadm. A certificate and its key are only written together.
+ * Writes a node's missing certificates and kubeconfigs, with the same names as kubeadm. A
+ * certificate and its key are only written together.
  * @param options.restore whether to do so on a node that has had them all
  */
 export function writeNodeCredentials(

@@ -9,7 +9,7 @@ import { error, type Finding, ok, type Verdict, warning } from "./report.ts";
 
 const REMEDY = "To restart the cluster with this command's build, run: flotilla up --update-build";
 
-/** Checks the build that an existing cluster runs, and compares it with that of the command. */
+/** Checks the build that an existing cluster runs, and compares it with the command's own build. */
 export const checkBuild = (own: Build, stateDir: string): Finding => ({
   name: "build",
   ...judge(own, stateDir),

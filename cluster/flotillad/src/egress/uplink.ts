@@ -4,7 +4,7 @@ import type { Network } from "@flotilla/cluster-spec";
 export interface UplinkOptions {
   /**
    * Set for an isolated cluster with allowed destinations. The gateway masquerades its packets, so
-   * the host gets no routes to its pods and Services, whose CIDRs may be those of another cluster.
+   * the host gets no routes to its pods and Services, whose CIDRs another cluster may also use.
    */
   isIsolated?: boolean;
 }

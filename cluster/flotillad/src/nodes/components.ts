@@ -192,7 +192,7 @@ export const evictionFlag = ({ spec, node }: Pick<NodeContext, "spec" | "node">)
 
 /**
  * Returns the kubelet's flags for image garbage collection. The kubelet only garbage collects
- * containerd's images. Docker's images belong to the user, and flotillad collects those of the
+ * containerd's images. Docker's images belong to the user, and flotillad collects the images of the
  * process runtime.
  */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>

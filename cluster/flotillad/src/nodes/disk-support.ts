@@ -39,7 +39,7 @@ export async function chooseNodeStorage(
   log: Logger,
 ): Promise<NodeStorage> {
   // Under Compose, a temporary cluster is in the container `flotilla`. Its claims must lose writes
-  // as those of the user's cluster do.
+  // as the claims of the user's cluster do.
   const isInContainer = !sharesFileSystem || (layout.isTemporary && !hasHostDevices());
   // In a container, the probe gets its loop device in the same way as the nodes.
   using range = isInContainer ? LoopRange.claim("probe") : undefined;

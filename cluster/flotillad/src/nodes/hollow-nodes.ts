@@ -75,7 +75,7 @@ export class HollowNodes {
     return pausedHollow && this.getNameSet(pausedHollow).has(name) ? "paused" : "running";
   }
 
-  /** Returns the warnings for `flotilla status`, whose components are those of real nodes. */
+  /** Returns the warnings for `flotilla status`, which lists only the components of real nodes. */
   warnings(): string[] {
     const { restarts } = this.deps.process;
     if (restarts === 0 || this.nodes.size === 0) return [];

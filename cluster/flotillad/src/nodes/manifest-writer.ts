@@ -65,7 +65,7 @@ export class ManifestWriter {
     return !found.isFile() || this.hashes()[name] !== hashText(readFileSync(file, "utf8"));
   }
 
-  /** Returns the paths of those of these manifests that are as they were written. */
+  /** Returns the paths of the named manifests that haven't been edited since they were written. */
   unedited(names: readonly string[]): string[] {
     const hashes = this.hashes();
     return names

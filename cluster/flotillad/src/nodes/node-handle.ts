@@ -356,8 +356,8 @@ export class NodeHandle implements AgentNode {
   }
 
   /**
-   * Has the agent list the components again. If it doesn't respond, they are those of its last
-   * report.
+   * Asks the agent for the node's components. If the agent doesn't respond, returns the components
+   * from its last report.
    */
   async components(): Promise<ComponentStatus[]> {
     if (this.agent.presence === "responsive") {

@@ -21,7 +21,7 @@ export const findRegistryBinary = (layout: Layout, install: Install): string | u
  * package isn't installed, because that would start a system service that listens on all addresses
  * of the host.
  *
- * @param env the environment of apt-get, by default that of this process
+ * @param env the environment of apt-get, by default this process's environment
  * @throws CommandError
  */
 export async function unpackRegistry(

@@ -255,8 +255,8 @@ export function cloneRequest(
 }
 
 /**
- * Returns a function that replaces the original's node addresses in a text with
- * those of the clone.
+ * Returns a function that replaces the original's node addresses in a text with the clone's node
+ * addresses.
  */
 function relocator(
   { origin }: ExportFile,

@@ -31,7 +31,7 @@ const HOST_ADDONS = {
 };
 /**
  * The key of the ConfigMap with the client CAs, which a clone drops. The API server would add its
- * CAs to those of the original.
+ * CAs to the original cluster's CAs.
  */
 const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication";
 

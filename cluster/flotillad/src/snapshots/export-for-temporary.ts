@@ -38,7 +38,7 @@ export async function exportRunningCluster(
   const paths = snapshotPaths(`${target.file}.files`);
   mkdirSync(paths.directory, { mode: 0o700 });
   try {
-    // `exportFiles` refuses external volumes, also those of a saved snapshot.
+    // `exportFiles` refuses external volumes, including the external volumes of a saved snapshot.
     const request = { name: NAME, skipExternalVolumes: true };
     const keys = await pauseAndCopy(deps, cluster, {
       ...target,

@@ -4,7 +4,7 @@ import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { allPids, inspect } from "@flotilla/supervisor";
 import type { Sandbox } from "../sandbox/sandbox.ts";
 
-/** Translates between the pids of a node and those of its agent. */
+/** Translates between the pids that a node sees and the pids that its agent sees. */
 export class NodePids {
   private readonly sandbox: Pick<Sandbox, "hasPidNamespace" | "init">;
   /** The processes of the last search, by their pids on the node. */

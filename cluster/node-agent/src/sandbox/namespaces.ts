@@ -40,7 +40,10 @@ export class Namespaces implements Sandbox {
     if (this.init()) this.prepareDevices();
   }
 
-  /** Creates the node's namespaces and root file system, or adopts those of a previous agent. */
+  /**
+   * Creates the node's namespaces and root file system, or adopts the ones that a previous agent
+   * created.
+   */
   async setUp(): Promise<void> {
     this.prepareDevices();
     if (this.init()) return;

@@ -24,7 +24,7 @@ export interface Sandbox {
   tearDown(): Promise<void>;
   /** Returns the node's process 1. Undefined while the node is off, and on a host. */
   init(): ProcessId | undefined;
-  /** Whether the agent is outside the node's PID namespace, which is that of `init`. */
+  /** Whether the agent is outside the node's PID namespace, in which `init` runs. */
   readonly hasPidNamespace: boolean;
   /**
    * Returns the command prefix that runs a process on the node. With `hasPidNamespace`, it is a

@@ -95,7 +95,7 @@ export class EtcdClient {
     throw new RpcError(Code.UNAVAILABLE, "no endpoint is given");
   }
 
-  /** Returns the configured endpoints or, with `--cluster`, those of all members. */
+  /** Returns the configured endpoints or, with `--cluster`, the endpoints of all members. */
   async selectEndpoints(cluster: boolean): Promise<Endpoint[]> {
     if (!cluster) return this.endpoints;
     const { members } = await this.call(ClusterService.memberList, { linearizable: true });

@@ -58,9 +58,9 @@ function parseTime(line: string, modifiedMs: number): number {
 }
 
 /**
- * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that
- * of the next line that has one, or else the time of the file's last write. So `--since` never
- * hides the reason for a crash loop.
+ * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets the
+ * timestamp of the next line that has one, or else the time of the file's last write. So `--since`
+ * never hides the reason for a crash loop.
  */
 export function parseLog(unit: string, text: string, modifiedMs: number): JournalEntry[] {
   const entries: JournalEntry[] = [];

@@ -51,7 +51,7 @@ export const findUnit = (services: readonly NodeService[], name: string): NodeSe
   services.find((service) => unitName(service.name) === unitName(name));
 
 /**
- * Returns the path of a unit's file. As in systemd, those of generated units are in /run, and
+ * Returns the path of a unit's file. As in systemd, the files of generated units are in /run, and
  * `daemon-reload` writes them again.
  */
 export const unitPath = ({ name, unitFiles }: NodeService): string =>

@@ -189,7 +189,8 @@ function requestTo(
   const outgoing = httpRequest(`http://${server}`, { method, path: url, headers, agent: false });
   outgoing.on("socket", (socket) => {
     socket.setTimeout(CONNECT_MS, () => outgoing.destroy(new Error("connection timed out")));
-    // Only connecting is limited, because some responses are slow, such as that of an experiment.
+    // Only connecting is limited, because some responses are slow, such as the response for an
+    // experiment.
     socket.once("connect", () => socket.setTimeout(0));
   });
   return outgoing;

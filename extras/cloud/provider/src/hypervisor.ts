@@ -17,7 +17,7 @@ export interface Hypervisor {
   list(): Promise<VirtualMachine[]>;
   /**
    * Resolves when the VM is powered on.
-   * @param capacity the node's capacity; if empty, that of the host
+   * @param capacity the node's capacity; if empty, the host's capacity
    */
   create(name: string, capacity: Record<string, string>): Promise<void>;
   remove(name: string): Promise<void>;

@@ -8,7 +8,8 @@ type Ref = { apiVersion?: string; kind?: string };
 const SEPARATOR = " ";
 
 /**
- * Returns the key of an object among those of all kinds, such as "apps/v1 Deployment default/web".
+ * Returns a key for an object that is unique across all kinds, such as "apps/v1 Deployment
+ * default/web".
  */
 export const templateKey = (
   { apiVersion, kind }: Ref,

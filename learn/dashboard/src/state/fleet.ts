@@ -153,8 +153,8 @@ export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
 }
 
 /**
- * Whether elections can be replayed. Upstream etcd records no trace, and that of members on other
- * hosts isn't collected.
+ * Whether elections can be replayed. Upstream etcd records no trace, and the trace of members on
+ * other hosts isn't collected.
  */
 export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean =>
   controlPlanes.some(({ member }) => member?.hasTrace);

@@ -18,8 +18,8 @@ const lost = (step: RecordStep, { list }: Formats) =>
   getUnreached(step).length > 0 ? ` It doesn't reach ${list(getUnreached(step))}.` : "";
 
 /**
- * Explains each step. The section numbers are those of the Raft paper (Ongaro and Ousterhout, 2014)
- * and of Ongaro's dissertation.
+ * Explains each step. The section numbers refer to the Raft paper (Ongaro and Ousterhout, 2014) and
+ * to Ongaro's dissertation.
  */
 const steps: Record<RecordStepKind, Explain> = {
   started: ({ record: { member, term } }) =>

@@ -191,8 +191,8 @@ export function createDrill(
 }
 
 /**
- * Mixes the true causes with the most plausible others: those with the same symptom, then those of
- * the same topic.
+ * Mixes the true causes with the most plausible others: first causes with the same symptom, then
+ * causes from the same topic.
  */
 function choicesFor(catalog: Catalog, seed: number, causes: readonly Cause[]): Cause[] {
   const shares = (field: "symptom" | "topic", other: Cause) =>

@@ -110,7 +110,8 @@ const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?
  * @param lists the objects of each resource in INVENTORIED, by its plural name
  */
 export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>): Inventory {
-  // Such as that of a lab which has just ended. Its objects disappear whatever a learner does.
+  // A namespace may be terminating, for example because a lab has just ended. Its objects disappear
+  // whatever a learner does.
   const terminating = (lists.get(Namespaces.resource) ?? [])
     .filter(({ metadata }) => metadata.deletionTimestamp)
     .map(({ metadata }) => metadata.name);

@@ -36,7 +36,7 @@ export interface ApiServerOptions {
   /** The etcd endpoints. */
   readonly etcdServers: readonly string[];
   readonly nodes: readonly string[];
-  /** History retention. Defaults to that of a real API server. */
+  /** History retention. Defaults to the retention of a real API server. */
   readonly retention?: Retention;
   readonly failover?: Failover;
   /** Intercepts each request before the server handles it. Injected bugs use this to modify it. */

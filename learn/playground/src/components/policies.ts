@@ -11,7 +11,7 @@ import { NAME_SERVER } from "../network/names.ts";
 import type { SimProcess } from "../virtual/process.ts";
 
 /**
- * A stand-in pod for the simulated DNS server, so that policies treat it like that of a real
+ * A stand-in pod for the simulated DNS server, so that policies treat it like the DNS pod of a real
  * cluster.
  */
 const DNS_POD = {

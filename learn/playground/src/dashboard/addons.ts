@@ -19,8 +19,8 @@ const RETRY_MS = 500;
 const PROVISIONER = "flotilla:local-volume-provisioner";
 
 /**
- * Creates those of flotillad's default addons that apply here: the StorageClass, its provisioner's
- * RBAC objects, and the RuntimeClass.
+ * Creates the default addons of flotillad that apply here: the StorageClass, its provisioner's RBAC
+ * objects, and the RuntimeClass.
  */
 export async function createAddons(clock: Clock, api: ApiClient): Promise<void> {
   const [role, binding] = permissions().filter(({ metadata }) => metadata.name === PROVISIONER);

@@ -26,7 +26,9 @@ export interface HttpResponse {
 /** A server on a port. It implements at least one protocol. */
 export interface Server {
   http?(request: HttpRequest, client: string): HttpResponse | Promise<HttpResponse>;
-  /** Handles a request of a protocol whose requests are argument lists, such as that of Redis. */
+  /**
+   * Handles a request of a protocol whose requests are argument lists, such as the Redis protocol.
+   */
   command?(words: readonly string[], client: string): string | Promise<string>;
   /** The URL on the components' network at which this server accepts gRPC calls. */
   readonly grpc?: string;
@@ -64,8 +66,8 @@ const PUBLIC_RESOLVERS = ["8.8.8.8", "8.8.4.4", "1.1.1.1", "1.0.0.1"];
 const INTERNET = { node: "internet", enter: runInline };
 
 /**
- * The pod network. Its connections are subject to the same partitions and latency as those of the
- * cluster's components.
+ * The pod network. Its connections are subject to the same partitions and latency as connections
+ * between the cluster's components.
  */
 export class PodNetwork {
   /** The underlying network of the cluster's components. */

@@ -47,7 +47,7 @@ interface ControlPlanePod {
 
 /**
  * Returns the static pods of a control plane node, and loads their images. Ports and requests are
- * those of kubeadm.
+ * the same as in kubeadm.
  */
 export function controlPlanePods({
   simulator,

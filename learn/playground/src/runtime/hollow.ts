@@ -7,9 +7,9 @@ const WORK_MS = [500, 8000] as const;
 const JOB_LABEL = "batch.kubernetes.io/job-name";
 
 /**
- * Containers without processes, as on kubemark's hollow nodes, for tests that only need their
- * states. Every image is present. Containers run until they are stopped, and exit at a random time
- * within the grace period. Those of Jobs exit by themselves.
+ * Creates a backend whose containers have no processes, as on kubemark's hollow nodes, for tests
+ * that only need their states. Every image is present. Containers run until they are stopped, and
+ * exit at a random time within the grace period. The containers of Jobs exit by themselves.
  * @param failing the fraction of Job containers that fail
  */
 export const hollowContainers = (simulator: Simulator, failing = 0.15): ContainerBackend => ({

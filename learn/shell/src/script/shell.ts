@@ -40,7 +40,7 @@ export class Shell implements Session, Values {
   readonly jobs = new Map<number, Promise<number>>();
   readonly traps: Traps;
   status = 0;
-  /** The exit code of the last $(…), which is also that of a command that only sets variables. */
+  /** The exit code of the last $(…), which a command that only sets variables also returns. */
   private substitutionStatus = 0;
   private readonly children = new Set<Process>();
   private readonly parse: (text: string) => Script;

@@ -17,8 +17,8 @@ export interface Redirect {
   /** The file descriptor: 0 is stdin, 1 stdout, 2 stderr. */
   readonly from: number;
   /**
-   * The redirection operator. The target of "<<" is the here-document itself, and that of "&"
-   * another file descriptor.
+   * The redirection operator. The target of "<<" is the here-document itself, and the target of "&"
+   * is another file descriptor.
    */
   readonly kind: "<" | ">" | ">>" | "<<" | "&";
   readonly target: Word;

@@ -102,7 +102,8 @@ export class InteractiveShell {
       this.foreground = undefined;
     }
 
-    // As in zsh, the prompt gets its own line after output such as that of `-o jsonpath`.
+    // As in zsh, the prompt gets its own line after output without a final newline, as from
+    // `-o jsonpath`.
     if (!isAtLineStart) show("\r\n");
     this.begin();
     // Unread input goes to the next command, as when several lines are pasted.

@@ -213,7 +213,7 @@ export function* finishApply(
   const entries = withManager(remaining, id, fields, request.nowMs);
   yield;
 
-  // The time is that of the last change. An apply that never changed anything has none.
+  // The entry records the time of the last change. An apply that never changed anything has none.
   const time = unchanged ? last?.time : rfc3339(request.nowMs);
   writeManagers(
     object,

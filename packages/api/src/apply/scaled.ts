@@ -25,7 +25,7 @@ function ownedPath(
   return path && hasPath(fieldsV1, elements(path)) ? path : undefined;
 }
 
-/** Returns the Scale of the object, with those of its managers that own the number of replicas. */
+/** Returns the Scale of the object, with the field managers that own the number of replicas. */
 export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): KubeObject {
   const scale = def.scale!.get(object);
   const owners = listManagers(object).filter((entry) => ownedPath(def, entry));

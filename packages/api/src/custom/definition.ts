@@ -1,6 +1,6 @@
 /**
- * Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a
- * built-in kind.
+ * Turns each version of a CustomResourceDefinition into a ResourceDefinition, like the definition
+ * of a built-in kind.
  */
 import { ALL_VERBS, defineResource, scaleSubresource, statusOnlySubresource } from "../define.ts";
 import type {
@@ -109,7 +109,7 @@ export function customDefinitions(
     .map((version) => customDefinition(crd, version, schemas, webhook));
 }
 
-/** @param schemas those of all versions, by apiVersion */
+/** @param schemas the schemas of all versions, by apiVersion */
 function customDefinition(
   crd: CustomResourceDefinition,
   version: CrdVersion,

@@ -163,8 +163,8 @@ class Pruner implements ConformResult {
 }
 
 /**
- * Changes the value in place: gives missing members their defaults, also those of items and of
- * values in maps. A null counts as missing if the schema doesn't allow it.
+ * Changes the value in place: gives missing members their defaults, including the members of list
+ * items and of map values. A null counts as missing if the schema doesn't allow it.
  */
 export function defaultObject(schema: Structural, value: unknown): void {
   if (!schema.hasDefaults) return;

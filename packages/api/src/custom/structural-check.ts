@@ -81,7 +81,7 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
   errors.append(found.list.sort((a, b) => (getText(a) < getText(b) ? -1 : 1)));
 }
 
-/** Checks a schema that defines fields, and those of its fields and items. */
+/** Checks a schema that defines fields, and the schemas of its fields and items. */
 function definitions(schema: JsonSchema, level: Level, path: string, errors: FieldErrors): void {
   spendTime(SCHEMA_MICROSECONDS);
   const { type = "", items, additionalProperties } = schema;

@@ -4,7 +4,7 @@ import { FLAG_OF, ONLY } from "./fields.ts";
 
 export { FLAG_OF };
 
-/** Converts fields whose form differs from that of their flag. */
+/** Converts fields whose form differs from the form that their flag takes. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
   evictionHard: thresholds,

@@ -8,7 +8,7 @@ export interface Condition {
   lastTransitionTime?: string;
 }
 
-/** Returns the condition of this type. The conditions can be those of any kind. */
+/** Returns the condition of this type. The conditions can belong to an object of any kind. */
 export function findCondition<C extends { type: string }>(
   conditions: readonly C[] | undefined,
   type: string,

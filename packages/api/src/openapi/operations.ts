@@ -137,7 +137,7 @@ const SHAPES: Partial<Record<Verb, Shape>> = {
 const ON_COLLECTION: readonly Verb[] = ["list", "create", "deletecollection"];
 
 /**
- * Returns the operations in the order of the definition's verbs, followed by those of its
+ * Returns the operations in the order of the definition's verbs, followed by the operations of its
  * subresources.
  */
 export function listOperations(def: ResourceDefinition): Operation[] {

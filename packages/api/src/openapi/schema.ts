@@ -71,8 +71,8 @@ export function addSchema(
   const properties: Record<string, Schema> = {};
   const required: string[] = [];
   for (const field of type.fields.values()) {
-    // kubectl shows the description of a field and then that of its type. If both are the same,
-    // only one is needed.
+    // kubectl shows the description of a field and then the description of its type. If both are
+    // the same, only one is needed.
     const text = describe(full, field.json);
     const isRedundant = field.ref !== undefined && text === describe(field.ref);
     properties[field.json] = fieldSchema(field, prefix, isRedundant ? undefined : text);

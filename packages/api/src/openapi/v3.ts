@@ -98,8 +98,8 @@ export class Components {
   }
 
   /**
-   * Does the same for a custom resource. The CustomResourceDefinition has the schema of the object,
-   * but not that of its list.
+   * Adds the schemas of a custom resource and of its list. The CustomResourceDefinition has the
+   * schema of the object, but not the schema of the list.
    */
   private customKind(def: ResourceDefinition, { openApi }: CustomSchema): Refer {
     const name = customName(def);

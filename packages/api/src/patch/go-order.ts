@@ -9,8 +9,8 @@ import { unsetNulls } from "../schema/unset.ts";
 import { unescapePart } from "./json-patch.ts";
 
 /**
- * Returns a copy with the members of structs in the order of their declaration, and those of maps
- * in the order of their names.
+ * Returns a copy with the members of structs in the order of their declaration, and the entries of
+ * maps in the order of their names.
  */
 export function inGoOrder(
   type: StructType,

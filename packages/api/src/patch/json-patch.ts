@@ -31,7 +31,10 @@ interface Operation {
   value?: unknown;
 }
 
-/** A well-formed patch doesn't apply to the document. The message is that of upstream's library. */
+/**
+ * A well-formed patch doesn't apply to the document. The message is the same as in upstream's
+ * library.
+ */
 export class JsonPatchError extends Error {
   override name = "JsonPatchError";
   /** Whether a `test` operation found another value. */

@@ -39,8 +39,8 @@ export function deviceUsage({ spec }: ResourceClaim): ResourceList {
 }
 
 /**
- * Reads the objects on which the usage of a claim depends. Pods and claims are those of the claim's
- * namespace.
+ * Reads the objects on which the usage of a claim depends. Pods and claims are looked up in the
+ * claim's namespace.
  */
 export interface DeviceObjects {
   deviceClass(name: string): DeviceClass | undefined;

@@ -13,7 +13,10 @@ export interface HostPort {
   port: number;
 }
 
-/** Positions in a NodeInfo's `totals`. Each amount of memory follows that of CPU. */
+/**
+ * Positions in a NodeInfo's `totals`. Each amount of memory follows the corresponding amount of
+ * CPU.
+ */
 const ALLOCATABLE = 0;
 const REQUESTED = 2;
 const ESTIMATED = 4;
@@ -44,7 +47,7 @@ export class NodeInfo {
   private readonly requestedAmounts: Amounts = new Map();
   /**
    * The amounts that every cycle reads. They are in one array because the time to evaluate a node
-   * is mostly that of its cache misses, and each lookup in a Map adds several.
+   * is mostly spent on cache misses, and each lookup in a Map adds several.
    */
   private readonly totals = [0, 0, 0, 0, 0, 0, 0];
 

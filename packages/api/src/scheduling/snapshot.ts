@@ -178,7 +178,7 @@ export class Snapshot {
   }
 
   /**
-   * Replaces the pods of the original nodes with those of their copies.
+   * Replaces the pods of the original nodes with the pods of the nodes' copies.
    * @param indexed the classes of the index whose pods match
    */
   private corrected(

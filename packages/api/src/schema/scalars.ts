@@ -1,13 +1,13 @@
 /**
- * Checks JSON values of scalar types and brings them into their canonical form. The messages are
- * those of Go's decoders.
+ * Checks JSON values of scalar types and brings them into their canonical form. The messages match
+ * Go's decoders.
  */
 import { isInt64, normalizeInt64, parseDuration } from "@flotilla/base";
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import type { Scalar } from "./schema.ts";
 import { canonicalTime } from "./times.ts";
 
-/** The value can't be of this type. The message is that of Go's decoder. */
+/** The value can't be of this type. The message is the same as in Go's decoder. */
 export class ScalarError extends Error {}
 
 /**

@@ -97,7 +97,7 @@ export interface StructType {
   readonly name: string;
   /** The name without its package, such as "PodSpec". */
   readonly bare: string;
-  /** All fields by their JSON names, including those of inlined structs. */
+  /** All fields by their JSON names, including the fields of inlined structs. */
   readonly fields: ReadonlyMap<string, Field>;
   /**
    * The fields as they are declared, with each inlined struct as one field. This is the layout in
@@ -260,7 +260,8 @@ export const getZero = (field: Field): string | number | boolean | undefined =>
 export function goTypeName(field: Field, inner = false): string {
   const element = goElementName(field);
   if (inner || field.container === "one") return element;
-  // For strings, the alias is the type of the items. Otherwise it is that of the whole list or map.
+  // For strings, the alias is the type of the items. Otherwise it is the type of the whole list or
+  // map.
   if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
   if (field.container === "list") {
     return field.listMessage && field.alias !== undefined ? shortName(field.alias) : `[]${element}`;

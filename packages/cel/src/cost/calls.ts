@@ -1,6 +1,6 @@
 /**
  * Estimates the cost of calls: of their arguments, and of the function itself, which depends on the
- * arguments' sizes. The numbers are those of cel-go and Kubernetes' libraries.
+ * arguments' sizes. The numbers come from cel-go and Kubernetes' libraries.
  */
 import type { Node } from "../ast.ts";
 import type { Overload } from "../functions.ts";

@@ -16,8 +16,8 @@
  * unit is roughly one node, as at run time (evaluation.ts). But the two calculations are
  * independent, because a run is charged only for what it really does.
  *
- * The estimates decide which definitions a server accepts, and clients rely on that. So they are
- * exactly those of upstream, even where they are surprising: comparing two objects is free, for
+ * The estimates decide which definitions a server accepts, and clients rely on that. So they match
+ * upstream's estimates exactly, even where they are surprising: comparing two objects is free, for
  * example, and a map's key has no length.
  */
 import type { Node } from "../ast.ts";
@@ -110,7 +110,7 @@ export class Estimator {
       case "select":
         return this.select(node);
       case "test":
-        // The cost of has(a.b) is that of reading a.
+        // has(a.b) costs as much as reading a.
         return this.newValue(node, this.estimate(node.operand).cost, ONE);
       case "index":
         return this.index(node);
@@ -178,7 +178,7 @@ export class Estimator {
     const local = this.locals.get(name)?.at(-1);
     if (local) return this.reached(node, 1, local.declared, local.size, local.entries);
     const bare = name.replace(/^\./, "");
-    // The name may also be that of a type.
+    // The name may also refer to a type.
     const { variables, root } = this.checked;
     return this.reached(node, 1, Object.hasOwn(variables, bare) ? variables[bare] : root);
   }
@@ -259,8 +259,8 @@ export class Estimator {
   }
 
   /**
-   * The cost is that of target.hasValue() ? optional.of(cel.bind(name, target.value(), body)) :
-   * optional.none().
+   * Estimates an optMap call, which costs as much as target.hasValue() ? optional.of(cel.bind(name,
+   * target.value(), body)) : optional.none().
    */
   private optMap(node: Extract<Node, { kind: "optMap" }>): Estimate {
     const target = this.estimate(node.target);

@@ -128,8 +128,8 @@ function matches({ key, end, noPut, noDelete }: WatchStream, event: WatchedEvent
 }
 
 /**
- * Sorts events by revision, and those of one revision by key, since a transaction writes each key
- * only once.
+ * Sorts events by revision, and the events of one revision by key, since a transaction writes each
+ * key only once.
  */
 const inOrder = (events: readonly WatchedEvent[]) =>
   [...events].sort((a, b) => a.mod - b.mod || (a.key < b.key ? -1 : 1));

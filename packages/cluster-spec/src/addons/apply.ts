@@ -138,8 +138,9 @@ const standaloneAddons = (config: AddonConfig): Addon[] => [
 ];
 
 /**
- * Returns the addons of a cluster, like those of kubeadm's addon phase. Groups are applied in
- * order, and the objects of a group concurrently. Those that cluster startup waits for come first.
+ * Returns the addons of a cluster, like the ones that kubeadm's addon phase installs. Groups are
+ * applied in order, and the objects of a group concurrently. The addons that cluster startup waits
+ * for come first.
  */
 const listAddons = (config: AddonConfig): Addon[][] =>
   config.spec.federation ? federationAddons() : clusterAddons(config);

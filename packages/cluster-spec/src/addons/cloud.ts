@@ -29,8 +29,8 @@ export const diskDriver: CSIDriver = {
 };
 
 /**
- * The StorageClass of cloud disks. The volumes of this class outlive their node, unlike those of
- * the default class.
+ * The StorageClass of cloud disks. The volumes of this class outlive their node, unlike the volumes
+ * of the default class.
  */
 export const diskClass: StorageClass = {
   metadata: { name: "cloud-disk" },

@@ -1,7 +1,7 @@
 /**
  * kubeadm's phases, as functions from a spec to a node's files. They do no I/O. `flotilla init` and
- * `join` write the files of their own host, and flotillad writes those of all nodes before any of
- * them starts.
+ * `join` write the files of their own host, and flotillad writes the files of all nodes before any
+ * of them starts.
  */
 export {
   createCertificates,

@@ -13,8 +13,8 @@ const BRACE = 0x7b;
 const NEWLINE = Buffer.from("\n");
 
 /**
- * Parses one line of a log file, in CRI's format or in that of Docker's json-file. Returns
- * undefined if it is malformed.
+ * Parses one line of a log file, in CRI's format or in Docker's json-file format. Returns undefined
+ * if it is malformed.
  */
 export function parseLogLine(line: Buffer): LogLine | undefined {
   return line[0] === BRACE ? parseDocker(line) : parseCri(line);

@@ -53,7 +53,7 @@ function resolvePortNumber({ spec }: Pod, target: string | number): number | und
     ?.containerPort;
 }
 
-/** Skips hostNetwork pods, whose sockets include those of the whole node. */
+/** Skips hostNetwork pods, whose sockets include the sockets of the whole node. */
 function listenersAt(
   pods: readonly Pod[],
   target: string | number,

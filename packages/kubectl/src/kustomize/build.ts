@@ -1,4 +1,6 @@
-/** Builds a kustomization with its bases. The steps and their order are those of kustomize 5. */
+/**
+ * Builds a kustomization with its bases. The steps and their order are the same as in kustomize 5.
+ */
 
 import { isObject, type KubeObject } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";

@@ -105,8 +105,8 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
     );
   };
 
-  // Names of resources win over short names, as there are few short names and they may be those of
-  // a custom kind.
+  // Names of resources win over short names, as there are few short names and one may also be the
+  // name of a custom kind.
   const exact = (kind: Kind) =>
     kind.resource === name.toLowerCase() || kind.singular === name.toLowerCase();
   const among = (predicate: (kind: Kind) => boolean) => {

@@ -13,7 +13,7 @@ import {
 
 export type { Attributes };
 
-/** The ID of the root directory. A file system chooses those of its other inodes. */
+/** The ID of the root directory. A file system chooses the IDs of its other inodes. */
 export const ROOT_INODE = 1;
 
 export interface CachedAttributes {
@@ -295,8 +295,8 @@ export type RequestOf<Name extends Method> = ReturnType<(typeof OPERATIONS)[Name
 export type ResultOf<Name extends Method> = Parameters<(typeof OPERATIONS)[Name]["reply"]>[1];
 
 /**
- * A method fails by throwing an error with an `errno`, as those of node:fs do. Other requests are
- * served while a promise is pending.
+ * A method fails by throwing an error with an `errno`, as the functions of node:fs do. Other
+ * requests are served while a promise is pending.
  */
 export type FileSystem = {
   [Name in Method]: (request: RequestOf<Name>) => ResultOf<Name> | Promise<ResultOf<Name>>;

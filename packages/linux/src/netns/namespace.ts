@@ -3,7 +3,7 @@ import { setns, unshare } from "../syscalls.ts";
 
 const CLONE_NEWNET = 0x40000000;
 /**
- * This thread's network namespace. The process's namespace is that of its main thread, which is the
+ * This thread's network namespace. A process has the namespace of its main thread, which is the
  * same here.
  */
 const THREAD_NETNS = "/proc/thread-self/ns/net";

@@ -169,7 +169,7 @@ export class TranscriptCluster {
     }
   }
 
-  /** Replaces the description of the snapshot by that of the sender's current state. */
+  /** Replaces the description of the snapshot with a description of the sender's current state. */
   private withCurrentSnapshot(node: RawNode, m: InstallSnapshot): InstallSnapshot {
     const index = node.log.applied;
     return { ...m, snapshot: { index, term: node.log.termAt(index)!, conf: node.conf } };

@@ -219,8 +219,9 @@ function parseConnectError(details: string, target: Target): Error {
 }
 
 /**
- * Returns credentials that hand each connected socket to `adopt`. Those of grpc-js hide the socket,
- * take only some TLS options, and send IP addresses as server names, which RFC 6066 forbids.
+ * Returns credentials that hand each connected socket to `adopt`. grpc-js's own credentials hide
+ * the socket, take only some TLS options, and send IP addresses as server names, which RFC 6066
+ * forbids.
  */
 function createSocketCredentials(
   library: GrpcJs,

@@ -5,7 +5,7 @@ import { headersPart } from "./payloads.ts";
 const FRAME_OVERHEAD_BYTES = 64;
 
 /**
- * Called with each complete header block, which is valid only during the call. `flags` are those of
+ * Called with each complete header block, which is valid only during the call. `flags` come from
  * its HEADERS frame.
  */
 export type OnBlock = (stream: number, flags: number, block: Buffer) => void;

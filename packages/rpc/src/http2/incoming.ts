@@ -20,7 +20,7 @@ export interface IncomingHandler {
    */
   data(stream: number, flags: number, body: Buffer, size: number): void;
   /**
-   * Called for a complete header block. `flags` are those of its HEADERS frame. The headers may be
+   * Called for a complete header block. `flags` come from its HEADERS frame. The headers may be
    * shared with other calls.
    */
   headers(stream: number, flags: number, headers: Headers): void;

@@ -1,8 +1,8 @@
 /**
- * The reader and writer of the code in `gen/`. They are those of @bufbuild/protobuf, except that
- * numbers are rounded where ts-proto would throw: CSI drivers report 2^63 - 1 for "unlimited", CPU
- * counters pass 2^53 ns after 104 days, and durations have fractions. Fields that need all 64 bits,
- * such as IDs, have `jstype = JS_STRING` and are exact.
+ * The reader and writer of the code in `gen/`. They behave like the classes of @bufbuild/protobuf,
+ * except that numbers are rounded where ts-proto would throw: CSI drivers report 2^63 - 1 for
+ * "unlimited", CPU counters pass 2^53 ns after 104 days, and durations have fractions. Fields that
+ * need all 64 bits, such as IDs, have `jstype = JS_STRING` and are exact.
  */
 import { BinaryReader, BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
 

@@ -70,7 +70,7 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
 const decodeRequest = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q =>
   decode({ decode: method.requestDeserialize }, bytes);
 
-/** Number of running handlers per connection, including those of canceled calls. */
+/** Number of running handlers per connection, including the handlers of canceled calls. */
 const running = new WeakMap<Session, number>();
 
 /**

@@ -79,7 +79,7 @@ export function trustData(clientCa: string | undefined, header: RequestHeaderCon
 }
 
 /**
- * Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and
+ * Merges this server's data into the ConfigMap's data. Each CA and each name appears once, and
  * expired CAs are removed.
  */
 export function mergeAuthenticationData(known: Data, local: Data, nowMs: number): Data {

@@ -18,8 +18,8 @@ const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
 
 /**
  * Maintains an APIService for each locally served group and version (kube-aggregator's autoregister
- * controller). Those of built-in groups are created once, at startup. Those of custom resources
- * follow their CRDs.
+ * controller). The APIServices of built-in groups are created once, at startup. The APIServices of
+ * custom resources follow their CRDs.
  */
 export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal): void {
   const { store } = ctx;
@@ -70,7 +70,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
     },
   });
 
-  /** Deletes an auto-managed APIService. Those of extension servers are never deleted. */
+  /** Deletes an auto-managed APIService. The APIServices of extension servers are never deleted. */
   async function removeManaged(name: string): Promise<void> {
     const api = cachedObject(store, "apiservices", "", name);
     if (api?.metadata.labels?.[MANAGED_LABEL] === undefined || api.spec?.service) return;

@@ -1,6 +1,6 @@
 /**
  * Decides whether an extension server is available. The order of the checks, the reasons and the
- * messages are those of kube-aggregator (pkg/controllers/status).
+ * messages are the same as in kube-aggregator (pkg/controllers/status).
  */
 import type { APIService, EndpointSlice, Service } from "@flotilla/api";
 

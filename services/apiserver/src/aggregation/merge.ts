@@ -1,6 +1,6 @@
 /**
- * Merges this server's discovery and OpenAPI documents with those of the extension servers. All
- * functions are pure.
+ * Merges this server's discovery and OpenAPI documents with the documents of the extension servers.
+ * All functions are pure.
  */
 import { compareVersions, isObject } from "@flotilla/api";
 

@@ -1,7 +1,7 @@
 /**
  * Priorities of the built-in groups in discovery (kube-apiserver's apiServicePriorities). If
- * several groups have a resource of the same name, clients such as kubectl take that of the group
- * with the highest priority.
+ * several groups have a resource of the same name, clients such as kubectl take the resource of the
+ * group with the highest priority.
  */
 
 interface Priority {

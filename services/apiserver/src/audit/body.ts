@@ -7,8 +7,8 @@ import { isMutating } from "../request/request-info.ts";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 /**
- * Captures the body when the handler reads it. Auditing never reads a body itself: that of a
- * rejected request may never arrive, and that of a proxied request must go to the backend.
+ * Captures the body when the handler reads it. Auditing never reads a body itself: the body of a
+ * rejected request may never arrive, and the body of a proxied request must go to the backend.
  */
 export function captureBody(call: Call): () => Uint8Array | undefined {
   if (!call.info.isResource || !isMutating(call.info)) return () => undefined;

@@ -5,7 +5,7 @@ export const AUTHENTICATED = "system:authenticated";
 export const UNAUTHENTICATED = "system:unauthenticated";
 export const ANONYMOUS: User = { name: "system:anonymous", groups: [UNAUTHENTICATED] };
 
-/** The user of a token, and those of the requested audiences for which the token is valid. */
+/** The user of a token, and the requested audiences for which the token is valid. */
 export interface TokenUser {
   user: User;
   audiences: readonly string[];

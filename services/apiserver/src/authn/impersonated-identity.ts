@@ -15,8 +15,8 @@ const GROUP = "authentication.k8s.io";
 const WILDCARD_THRESHOLD = 4;
 
 /**
- * Returns the service account with this user name, or undefined if the name isn't that of a service
- * account.
+ * Returns the service account with this user name, or undefined if the name doesn't belong to a
+ * service account.
  */
 export function parseServiceAccountName(
   user: string,

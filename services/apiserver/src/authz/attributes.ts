@@ -56,8 +56,8 @@ export function buildAttributes(user: User, info: RequestInfo, query: URLSearchP
 }
 
 /**
- * Creates the attributes for checks that go beyond the request itself, such as those of the verbs
- * impersonate, bind and escalate.
+ * Creates the attributes for checks that go beyond the request itself, such as the checks for the
+ * verbs impersonate, bind and escalate.
  */
 export function buildCheckAttributes(
   user: User,

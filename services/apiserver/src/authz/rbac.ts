@@ -149,8 +149,8 @@ export class RbacAuthorizer implements Authorizer {
 }
 
 /**
- * Returns the rules of a role. An aggregated role also has those of the roles that it selects, and
- * so on, even before a controller has written them into it.
+ * Returns the rules of a role. An aggregated role also has the rules of the roles that it selects,
+ * and so on, even before a controller has written them into it.
  */
 export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): PolicyRule[] {
   const selectedRoles = new Set([role]);

@@ -59,7 +59,7 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
 }
 
 /**
- * Returns the initial rules of an aggregated role: those of the default roles that it selects.
+ * Returns the initial rules of an aggregated role: the rules of the default roles that it selects.
  * Later a controller updates them.
  */
 function unionRules(role: BootstrapRole): PolicyRule[] {

@@ -1,7 +1,7 @@
 import type { Call } from "../request/call.ts";
 import { deal } from "./shuffle-shard.ts";
 
-/** Why a request was rejected. The values are those of upstream's metrics. */
+/** Why a request was rejected. The values are the same as in upstream's metrics. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out" | "cancelled";
 
 export interface LevelLimits {

@@ -107,7 +107,7 @@ async function oidcSettings(flags: ParsedFlags): Promise<AuthenticationSettings[
 
 /**
  * Returns the prefix of OIDC usernames. Email addresses are unique without a prefix. Other names
- * might collide with those of another issuer.
+ * might collide with names from another issuer.
  */
 function usernamePrefix(configured: string | undefined, claim: string, url: string): string {
   if (configured) return configured === "-" ? "" : configured;

@@ -69,7 +69,7 @@ function checkOneTarget(
 }
 
 function checkSelectors({ resourceAttributes }: AccessSpec, errors: FieldErrors): void {
-  // Upstream checks the key of a field before its operator, and that of a label after it.
+  // Upstream checks the key of a field before its operator, and the key of a label after it.
   checkSelector(
     resourceAttributes?.fieldSelector,
     "spec.resourceAttributes.fieldSelector",

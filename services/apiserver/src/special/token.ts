@@ -154,8 +154,7 @@ function complete(
 }
 
 /**
- * Checks that the name in the request's metadata, if any, is that of the service account in the
- * path.
+ * Checks that the name in the request's metadata, if any, matches the service account in the path.
  */
 function checkName(account: string, requested: string | undefined): void {
   if (!requested || requested === account) return;

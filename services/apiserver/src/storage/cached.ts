@@ -115,7 +115,7 @@ export interface CacheReader {
 
 /**
  * Returns the objects of a kind in a namespace, sorted by name. With "" as the namespace, returns
- * those of all namespaces.
+ * the objects of all namespaces.
  */
 export function cachedObjects<K extends keyof Kinds>(
   store: Pick<CacheReader, "cache">,

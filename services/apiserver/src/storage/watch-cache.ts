@@ -73,7 +73,7 @@ export class WatchCache {
     return this.entries.size;
   }
 
-  /** How many keys are in memory, including those of deleted entries. */
+  /** How many keys are in memory, including the keys of deleted entries. */
   get keysHeld(): number {
     return this.keys.length;
   }

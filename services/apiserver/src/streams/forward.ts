@@ -26,7 +26,7 @@ export interface Destination {
     RequestOptions,
     "agent" | "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername"
   >;
-  /** Headers that replace those of the client. */
+  /** Headers that replace the client's headers. */
   headers?: Record<string, string | string[]>;
   /**
    * Rewrites Location headers and the links of HTML pages, so that they point back to this server.

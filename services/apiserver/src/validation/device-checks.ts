@@ -93,7 +93,7 @@ export function withDeviceChecks(
 
 /**
  * Adds a check to a subresource's update strategy. Only claims have a subresource. Its checks run
- * before those of its own strategy.
+ * before the checks of its own strategy.
  */
 const withCheck = (
   strategy: UpdateStrategy | undefined,

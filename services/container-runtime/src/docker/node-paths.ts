@@ -1,5 +1,5 @@
-// The Docker daemon runs on the host, and resolves paths there. The kubelet names those of its
-// node.
+// The Docker daemon runs on the host, and resolves paths there. The kubelet sends paths as its node
+// sees them.
 
 import { join, relative } from "node:path";
 import { criErrors } from "@flotilla/cri";

@@ -66,7 +66,9 @@ function execChild({ terminal, command }: LaunchPlan): string {
 export const execLine = (argv: readonly string[]): string =>
   `exec ${argv.map(shellQuote).join(" ")}`;
 
-/** What applies to all processes of a container, including those of `kubectl exec`. */
+/**
+ * What applies to all processes of a container, including the processes that `kubectl exec` starts.
+ */
 export interface Limits {
   cgroups: readonly string[];
   oom_score_adj: number;

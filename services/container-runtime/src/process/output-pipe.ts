@@ -83,7 +83,9 @@ export class OutputPipe {
   }
 }
 
-/** Follows the pipes of a container. Those of the cluster's own components have none. */
+/**
+ * Follows the pipes of a container. The containers of the cluster's own components have no pipes.
+ */
 export function followPipes(directory: string, clock: Clock): OutputPipe[] {
   return ["stdout", "stderr"]
     .map((name) => `${directory}/${name}`)

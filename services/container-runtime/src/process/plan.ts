@@ -289,8 +289,8 @@ function checkedPaths({ annotations }: ContainerConfig): ReadonlySet<string> {
 }
 
 /**
- * Returns the namespaces that a container joins: those of its pod, and the pid namespace of the pod
- * or of another container if it shares processes with them.
+ * Returns the namespaces that a container joins: its pod's namespaces, and the pid namespace of the
+ * pod or of another container if it shares processes with them.
  */
 function namespacesToJoin(
   context: ProcessContext,

@@ -24,7 +24,7 @@ const ANY_NODE: Permission = {
 /**
  * Returns the permissions of which the requester needs one. There are none unless the CSR is for a
  * kubelet's client certificate. Serving certificates are left to an administrator: a node reports
- * its addresses itself, so it could claim those of any server.
+ * its addresses itself, so it could claim the addresses of any server.
  */
 export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCsr): Permission[] {
   const { signerName, usages = [], username } = request.spec;

@@ -44,7 +44,8 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
   const needed = daemonTolerations(template.spec?.hostNetwork === true);
   const isLike = (a: Toleration, b: Toleration) =>
     a.key === b.key && a.effect === b.effect && a.operator === b.operator;
-  // Ours replace those of the template, whose tolerationSeconds would let the pod be evicted.
+  // The controller's tolerations replace the matching ones in the template, whose tolerationSeconds
+  // would let the pod be evicted.
   const kept = templateTolerations.map((o) => needed.find((t) => isLike(o, t)) ?? o);
   const added = needed.filter((t) => !kept.includes(t));
   return {

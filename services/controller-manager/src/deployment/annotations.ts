@@ -46,8 +46,8 @@ export function numberAnnotation(set: ReplicaSet, name: string): number | undefi
 }
 
 /**
- * Returns the annotations for the ReplicaSet of the current template: those it already has, those
- * of the Deployment, and the new revision.
+ * Returns the annotations for the ReplicaSet of the current template: the annotations that it
+ * already has, the Deployment's annotations, and the new revision.
  */
 export function newSetAnnotations(
   deployment: Deployment,

@@ -22,10 +22,10 @@ export const getPools = (claim: ResourceClaim): string[] =>
   allocatedDevices(claim).map(({ driver, pool }) => poolKey(driver, pool));
 
 /**
- * Decides whether a pod must be evicted because of taints on its devices. Their tolerations are
- * those of the claim's requests, which the scheduler copied into the allocation. A toleration with
+ * Decides whether a pod must be evicted because of taints on its devices. The tolerations come from
+ * the claim's requests, which the scheduler copied into the allocation. A toleration with
  * `tolerationSeconds` expires that long after the taint was added.
- * @param claims those that are reserved for the pod
+ * @param claims the claims that are reserved for the pod
  * @param listSlices returns all ResourceSlices of a pool
  */
 export function planDeviceEviction(

@@ -134,7 +134,7 @@ function isWarmingUp(
 
 /**
  * Returns the requests of each pod, in milli-units. Pod-level requests (KEP-2837) take precedence,
- * unless the metric is that of one container.
+ * unless the metric applies to one container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
 export function getRequests(

@@ -44,7 +44,7 @@ export function toleratedUntil(
 
 export interface EvictionOptions {
   name: string;
-  /** Informers that `plan` reads, besides that of the pods. */
+  /** Informers that `plan` reads, besides the pod informer. */
   reads: InformerSync[];
   /**
    * Decides about a pod, or returns undefined if there is nothing to decide about.

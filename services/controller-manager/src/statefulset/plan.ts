@@ -40,8 +40,8 @@ export interface StatefulSetView {
 
 export type Step =
   /**
-   * Creates a pod, after those of its claims that are missing. It fails if some are `terminating`,
-   * since the pod could never start with them.
+   * Creates a pod, after creating its missing claims. It fails if some are `terminating`, since the
+   * pod could never start with them.
    */
   | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[]; terminating: string[] }
   /** Creates claims that were deleted although the pod needs them. */

@@ -17,7 +17,8 @@ import {
 const BUILTIN = Object.values(handles) as ResourceType[];
 
 /**
- * Finds the kinds whose schemas are known: the built-in ones and those of the given definitions.
+ * Finds the kinds whose schemas are known: the built-in ones and the kinds of the given
+ * definitions.
  */
 export function getKinds(definitions: () => readonly CustomResourceDefinition[]): Kinds {
   return {

@@ -44,7 +44,7 @@ export function traceProposal(tracer: Tracer, { node, stateMachine }: Replica, d
       });
       span.end();
     }
-    // The callback runs in the Raft loop, where the active span is that of whichever call has
+    // The callback runs in the Raft loop, where the active span belongs to whichever call has
     // scheduled the iteration.
     tracer.activate(undefined, () => done(result));
   };

@@ -4,7 +4,7 @@ import { rpcError } from "../errors.ts";
 
 /**
  * These functions decode the requests of etcdserverpb.KV into the store's operations. The tags in
- * the code are those of proto/etcd/rpc.proto.
+ * the code come from proto/etcd/rpc.proto.
  */
 
 export interface RangeRequest extends RangeQuery {
@@ -143,7 +143,8 @@ export function decodeCompact(r: Reader): CompactRequest {
 }
 
 /**
- * How many more comparisons and operations a transaction may have, including those of nested ones.
+ * How many more comparisons and operations a transaction may have, counting nested transactions
+ * too.
  */
 interface TxnBudget {
   left: number;

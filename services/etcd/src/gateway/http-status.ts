@@ -12,7 +12,7 @@ const HTTP_CODES: Record<Code, number> = {
   [Code.ALREADY_EXISTS]: 409,
   [Code.PERMISSION_DENIED]: 403,
   [Code.RESOURCE_EXHAUSTED]: 429,
-  // The gateway of etcd 3.4 returns 412, and that of 3.5 returns 400.
+  // The gateway of etcd 3.4 returns 412, and the gateway of 3.5 returns 400.
   [Code.FAILED_PRECONDITION]: 400,
   [Code.ABORTED]: 409,
   [Code.OUT_OF_RANGE]: 400,

@@ -231,7 +231,9 @@ export class StateMachine {
     }
   }
 
-  /** Replaces the entire state with that of a state machine that was loaded from a snapshot. */
+  /**
+   * Replaces the entire state with the state of a state machine that was loaded from a snapshot.
+   */
   restore(other: StateMachine): void {
     this.store.discard();
     this.store = other.store;

@@ -5,7 +5,7 @@ import { Arena } from "../codec/arena.ts";
 
 /**
  * Reads and writes flotilla.raft.v1.Message by hand, because every write passes through here. The
- * tests compare the result with that of the generated code.
+ * tests compare the result with the output of the generated code.
  */
 
 const TYPES = [

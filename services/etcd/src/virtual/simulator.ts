@@ -125,7 +125,7 @@ export class Simulator {
       this.nowUs = next.atUs;
       next.run();
       await this.flushMicrotasks();
-      // Lets real timers run from time to time, such as those of the test runner.
+      // Lets real timers run from time to time, such as the test runner's timers.
       if (n % 4096 === 0) await new Promise<void>((resolve) => void setImmediate(resolve));
       after();
     }

@@ -30,7 +30,7 @@ export function routeKinds({ allowedRoutes }: GatewayListener): {
 }
 
 /**
- * A listener to which a route is attached, with those of its hosts that the listener serves. ""
+ * A listener to which a route is attached, with the route's hosts that the listener serves. ""
  * means all.
  */
 export interface Attachment {

@@ -83,7 +83,10 @@ export function gatewayStatus(
   };
 }
 
-/** Replaces this controller's entries in a route's status, and keeps those of other controllers. */
+/**
+ * Replaces this controller's entries in a route's status, and keeps the entries of other
+ * controllers.
+ */
 export function routeStatus(
   route: AnyRoute,
   desiredList: readonly DesiredParentStatus[],

@@ -11,8 +11,8 @@ import { AttemptError, type Inbound, type Outbound, type Transport } from "./tra
  */
 const MAX_IDLE = 320;
 /**
- * Idle timeout. It is shorter than that of common servers, which could otherwise close a connection
- * while a request is being sent.
+ * Idle timeout. It is shorter than the idle timeout of common servers, which could otherwise close
+ * a connection while a request is being sent.
  */
 const IDLE_MS = 4_000;
 

@@ -15,7 +15,7 @@ export interface RequestAttributes {
 /**
  * Sorts the routes of a host so that the first match is the right one. Both APIs agree on it: an
  * exact path goes first, then the longest one. The Gateway API adds: a method, more headers, more
- * query parameters. Equal routes keep their order, so callers pass those of the oldest object
+ * query parameters. Equal routes keep their order, so callers pass the routes of the oldest object
  * first.
  */
 export function sortRoutes(routes: readonly Route[]): Route[] {

@@ -1,6 +1,6 @@
 /**
  * Assigns each endpoint the number by which the nftables rules look it up. Numbers are stable,
- * which preserves session affinity, and those of removed endpoints are never reused.
+ * which preserves session affinity, and the numbers of removed endpoints are never reused.
  */
 export class EndpointNumbers {
   private readonly numbers = new Map<string, number>();

@@ -50,8 +50,8 @@ export class PolicyModel {
   }
 
   /**
-   * Whether the policies of one side allow the connection: those of the server for ingress, and
-   * those of the client for egress.
+   * Whether the policies of one side allow the connection: the server's policies for ingress, and
+   * the client's policies for egress.
    */
   allows(direction: Direction, connection: Connection): boolean {
     if (connection.client === connection.server) return true; // a pod can't block access to itself

@@ -9,7 +9,7 @@ import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 const MAX_NAME_LENGTH = 255 - ".log".length;
 
 /**
- * Returns the directory of the links, and how those of a pod begin.
+ * Returns the directory of the links, and the prefix of the names of a pod's links.
  * @param podLogs <pod logs>/<namespace>_<pod>_<uid>
  */
 function locateLinks(podLogs: string): { directory: string; prefix: string } {

@@ -90,7 +90,7 @@ export function cgroupSettings(
 
 /**
  * Returns the container's oom_score_adj. If memory runs out, the kernel kills the processes with
- * the highest values first: those of BestEffort pods, then Burstable, then Guaranteed ones.
+ * the highest values first: the processes of BestEffort pods, then Burstable, then Guaranteed ones.
  */
 export function oomScoreAdj(pod: Pod, container: Container, memoryBytes: number): number {
   const priority = pod.spec?.priorityClassName;

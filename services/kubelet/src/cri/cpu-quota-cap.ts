@@ -2,8 +2,8 @@ import type * as cri from "@flotilla/rpc/cri";
 import type { Runtime } from "./runtime.ts";
 
 /**
- * Caps the CPU quotas of pods and containers at that of the node's cgroup. A CPU limit may exceed
- * the node's capacity, but cgroup v1 rejects a quota that is above its parent's.
+ * Caps the CPU quotas of pods and containers at the quota of the node's cgroup. A CPU limit may
+ * exceed the node's capacity, but cgroup v1 rejects a quota that is above its parent's.
  */
 export function withCpuQuotaCap(runtime: Runtime, cpus: number): Runtime {
   const cap = (resources: cri.LinuxContainerResources): cri.LinuxContainerResources =>

@@ -59,7 +59,7 @@ export class CsiDriver {
     this.supports(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
   /** Whether the node has to call the driver after a volume has grown. */
   expands = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
-  /** Whether the driver itself sets the group of the files to that of the pod. */
+  /** Whether the driver itself sets the group of the files to the pod's group. */
   setsGroup = (): Promise<boolean> =>
     this.supports(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
   /**

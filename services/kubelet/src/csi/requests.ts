@@ -16,8 +16,8 @@ export interface NamespacedName {
  */
 export interface CsiVolumeSpec {
   /**
-   * The name of the volume's directory: that of the PersistentVolume, or for an inline volume that
-   * of the volume in the pod.
+   * The name of the volume's directory: the PersistentVolume's name, or an inline volume's name in
+   * the pod.
    */
   name: string;
   driver: string;

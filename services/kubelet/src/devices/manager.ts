@@ -213,7 +213,7 @@ export class DeviceManager {
   /**
    * Allocates all devices that a pod's containers request.
    * @throws Error if there are too few
-   * @param active UIDs of the pods that keep their devices; those of all others are freed
+   * @param active UIDs of the pods that keep their devices; the devices of all other pods are freed
    */
   allocate(pod: Pod, active: ReadonlySet<string> | undefined): Promise<void> {
     const run = async () => {

@@ -53,7 +53,7 @@ function keyValueLines(map: Record<string, string>): string {
 }
 
 /**
- * Returns the effective limits of a container that has none: those of its pod, or else the node's
+ * Returns the effective limits of a container that has none: its pod's limits, or else the node's
  * allocatable resources.
  */
 export function availableTo(

@@ -42,7 +42,7 @@ export async function resolveEnv(
   for (const source of container.envFrom ?? []) {
     for (const [key, value] of await envFrom(pod, source, input.objects)) result.set(key, value);
   }
-  // $(NAME) may refer to all variables that were set before, and to those of services.
+  // $(NAME) may refer to all variables that were set before, and to the variables of services.
   const known = new Map([...services, ...result]);
   for (const variable of container.env ?? []) {
     const value = variable.valueFrom

@@ -33,8 +33,8 @@ export function serviceEnv(services: readonly Service[]): Map<string, string> {
 const envName = (name: string): string => name.replace(/-/g, "_").toUpperCase();
 
 /**
- * Returns the services for which a pod gets variables: those of its namespace if `links` is set,
- * and always "kubernetes" of the default namespace.
+ * Returns the services for which a pod gets variables: the services in its namespace if `links` is
+ * set, and always "kubernetes" of the default namespace.
  */
 export function visibleServices(
   all: readonly Service[],

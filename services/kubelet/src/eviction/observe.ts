@@ -29,8 +29,8 @@ export async function observe(
     ["pid.available", processes()],
   ];
   for (const [name, dir] of [["nodefs", dirs.node] as const, ["imagefs", dirs.images] as const]) {
-    // A file system that can't be measured, such as that of a remote Docker daemon, gives no signal
-    // and so evicts nothing.
+    // A file system that can't be measured, such as the file system of a remote Docker daemon,
+    // gives no signal and so evicts nothing.
     const fs = dir ? await statfs(dir).catch(() => undefined) : undefined;
     if (!fs) continue;
     found.push([

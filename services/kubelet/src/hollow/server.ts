@@ -19,7 +19,7 @@ export interface HollowServerConfig {
  * Serves the kubelet port of all hollow nodes, so that `kubectl logs` and `exec` fail at once and
  * say why. Without an "upgrade" listener, Node.js answers requests for streams in the same way. The
  * response is the same for everyone, so nobody is authenticated, and the certificate is self-signed
- * like that of a kubelet.
+ * like a kubelet's certificate.
  * @throws Error if the port is in use
  */
 export async function startHollowServer(

@@ -23,8 +23,8 @@ export function readMachineInfo(hostname: string): MachineInfo & { appArmor: boo
 }
 
 /**
- * Returns the size of the node: that of its host, unless the node's cgroup has limits, and that of
- * the kubelet's file system.
+ * Returns the size of the node: the size of its host, unless the node's cgroup has limits, and the
+ * size of the kubelet's file system.
  */
 export function readResources({
   rootDirectory,

@@ -102,8 +102,8 @@ export const claimedResources = ({ status }: Pod): ReadonlySet<string> =>
   );
 
 /**
- * Returns the pod's termination grace period in seconds. The deletion's grace period overrides that
- * of the spec.
+ * Returns the pod's termination grace period in seconds. The deletion's grace period overrides the
+ * grace period in the spec.
  */
 export function getGracePeriod(pod: Pod): number {
   const requestedSeconds =

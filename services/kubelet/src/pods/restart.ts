@@ -5,7 +5,7 @@ import { ephemeralContainers, initContainers, mainContainers, type Pod } from ".
 export type RestartPolicy = "Always" | "OnFailure" | "Never";
 
 /**
- * Returns the effective restart policy of a container, which defaults to that of the pod. An init
+ * Returns the effective restart policy of a container, which defaults to the pod's policy. An init
  * container that has succeeded is never restarted.
  */
 export function getRestartPolicy(pod: Pod, container: Container): RestartPolicy {

@@ -39,7 +39,7 @@ type HttpGet = NonNullable<NonNullable<Container["livenessProbe"]>["httpGet"]>;
 
 /**
  * Returns the target of an httpGet action, or undefined if its port doesn't exist.
- * @param podIP the pod's address; in the host network this is that of the host
+ * @param podIP the pod's address; in the host network this is the host's address
  */
 export function httpTarget(
   action: HttpGet,

@@ -56,7 +56,7 @@ export interface SimulatedContainer {
   state: ContainerState;
 }
 
-/** The time in which a runtime runs: that of a simulation, or real time. */
+/** The time in which a runtime runs: simulated time, or real time. */
 export interface RuntimeTime {
   /** The Unix time at which `nowMs` is 0. */
   readonly epochMs: number;

@@ -26,7 +26,10 @@ export interface PodAdmitterDeps {
   network: NodeNetwork;
   events: EventSink;
   host(): AdmissionContext;
-  /** Fetches this node's Node object from the API server. It may be newer than that of `host`. */
+  /**
+   * Fetches this node's Node object from the API server. It may be newer than the Node object in
+   * `host`.
+   */
   readNode(signal: AbortSignal): Promise<Node | undefined>;
   /** Returns the pod's newest version from the API, or undefined if it was deleted. */
   newest(pod: Pod): Pod | undefined;

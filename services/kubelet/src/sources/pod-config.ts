@@ -19,8 +19,8 @@ export interface PodConfigDeps {
   /** Starts a static pod. */
   admitStatic(pod: Pod): void;
   /**
-   * Called with each new version of a pod from the API. `uid` is that of the pod on this node,
-   * which differs for mirror pods.
+   * Called with each new version of a pod from the API. `uid` is the pod's UID on this node, which
+   * differs for mirror pods.
    */
   onReconcile(uid: string, pod: Pod): void;
   /** Called when a mirror pod was created, changed or deleted. */

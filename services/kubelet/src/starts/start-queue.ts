@@ -6,8 +6,8 @@ import type { Slots } from "./slots.ts";
  * The CPU-heavy steps, in priority order. "remove" tears down a pod's network and containers, which
  * frees resources. Then come the steps of a pod's start: "finish" starts its containers, "begin"
  * creates its sandbox, and "prepare" fetches its volumes and tokens. Pods that are already starting
- * finish first, so that some run while others are still queued. Critical pods, such as those of the
- * control plane, bypass the queue.
+ * finish first, so that some run while others are still queued. Critical pods, such as control
+ * plane pods, bypass the queue.
  */
 const ORDER = ["remove", "finish", "begin", "prepare"] as const;
 export type Urgency = (typeof ORDER)[number] | "critical";

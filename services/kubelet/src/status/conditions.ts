@@ -48,7 +48,7 @@ export interface ConditionResult {
 
 /**
  * Returns the pod's conditions. The kubelet-owned ones are recomputed, and their transition times
- * change only if their status does. Those of other clients are preserved.
+ * change only if their status does. The conditions of other clients are preserved.
  */
 export function podConditions(
   pod: Pod,

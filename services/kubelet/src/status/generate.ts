@@ -59,8 +59,8 @@ export interface StatusInput extends ContainerStatusInput {
 const RESTARTING = "AllContainersRestarting";
 
 /**
- * Scripts that read statuses by their position expect upstream's order. Only those of init
- * containers are in the order of the spec.
+ * Sorts container statuses by name, because scripts that read them by position expect upstream's
+ * order. Only the statuses of init containers are in the order of the spec.
  */
 const byName = <T extends { name: string }>(statuses: T[]): T[] =>
   statuses.toSorted((a, b) => (a.name < b.name ? -1 : 1));

@@ -2,8 +2,8 @@ import { type ContainerStatus, isConditionTrue, type PodStatus } from "@flotilla
 import { isStaticPod, isTerminalPhase, type Pod } from "../pods/pod.ts";
 
 /**
- * The terminated state of a container of which the runtime has no record. The exit code is that of
- * SIGKILL.
+ * The terminated state of a container of which the runtime has no record. The exit code means that
+ * SIGKILL ended the process.
  */
 export const UNKNOWN_TERMINATION = {
   exitCode: 137,

@@ -169,7 +169,7 @@ export class FaultFs {
     await symlink(source, join(directory, "source"));
 
     await using log = await open(join(directory, "log"), "w");
-    // The paths are relative, because that of a socket may only have 107 bytes.
+    // The paths are relative, because a socket's path may only have 107 bytes.
     const flags = [
       `--source=${source}`,
       "--target=mount",

@@ -1,5 +1,5 @@
-// The kubelet creates, formats and mounts volumes as root, before the runtime sees the pod. So it
-// must refuse those of the host itself.
+// The kubelet creates, formats and mounts volumes as root, before the runtime sees the pod. So the
+// kubelet itself must refuse volumes that give access to the host.
 
 import { LOCAL_PATH_FS_TYPE } from "@flotilla/api";
 import { dns1123LabelErrors } from "@flotilla/api/names.ts";

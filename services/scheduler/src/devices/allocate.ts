@@ -256,7 +256,7 @@ class Search {
 }
 
 /**
- * Collects the configuration for the drivers: first that of the classes, each once, and then the
+ * Collects the configuration for the drivers: first each class's configuration, once, and then the
  * claim's own, which takes precedence.
  */
 function collectDriverConfig(claim: ResourceClaim, taken: readonly Taken[]) {

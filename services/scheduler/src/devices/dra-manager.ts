@@ -156,7 +156,8 @@ export class DraManager {
   }
 
   /**
-   * Returns the allocations of claims that are being created, and forgets those of deleted claims.
+   * Returns the allocations of claims that are being created, and forgets the allocations of
+   * deleted claims.
    */
   private unobserved(known: ReadonlySet<string>): Allocation[] {
     const nowMs = this.deps.clock.monotonic();

@@ -82,7 +82,9 @@ export class Detector {
     );
   }
 
-  /** Returns the address of each server, or that of a Service if the pods have no DNS names. */
+  /**
+   * Returns the address of each server, or the address of a Service if the pods have no DNS names.
+   */
   async addresses(servers: NonEmpty<Server>, port: number): Promise<string[]> {
     const own = servers
       .map(({ pod: { spec } }) =>

@@ -85,8 +85,8 @@ async function findLogin(server: Server, detector: Detector) {
 }
 
 /**
- * Finds the login for CloudNativePG. The pods have no credentials. The operator writes those of the
- * application's user to the Secret CLUSTER-app.
+ * Finds the login for CloudNativePG. The pods have no credentials. The operator writes the
+ * credentials of the application's user to the Secret CLUSTER-app.
  */
 async function cloudNativeLogin(server: Server, detector: Detector) {
   const name = `${server.pod.metadata.labels?.["cnpg.io/cluster"]}-app`;

@@ -16,8 +16,8 @@ const listMountPaths = ({ volumeMounts = [] }: Container): string[] =>
   volumeMounts.map(({ mountPath }) => normalize(mountPath));
 
 /**
- * Returns those of the fault's containers that mount its volume. Only containers that keep running
- * count.
+ * Returns the containers that the fault selects and that mount its volume. Only containers that
+ * keep running count.
  */
 export function mountsAt({ volumePath, containerNames }: IoChaos, { spec }: Pod): Container[] {
   const sidecars =

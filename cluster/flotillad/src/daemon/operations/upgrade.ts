@@ -235,8 +235,8 @@ const isServing = ({ layout, ca }: Cluster, { address }: StaticPod): Promise<boo
   );
 
 /**
- * Whether an etcd member's API server is down, and those of all others are up. If another is down
- * too, this member may be healthy, and needed for the quorum.
+ * Whether an etcd member's API server is down, and the API servers of all other members are up. If
+ * another is down too, this member may be healthy, and needed for the quorum.
  */
 async function isOnlyUnserving(
   cluster: Cluster,

@@ -24,9 +24,9 @@ import { isPortableXattr, MANIFEST, SUMMARY } from "./format.ts";
 export interface ManifestJob {
   directory: string;
   /**
-   * Whether checksums also cover modes, owners and extended attributes. Those of an export don't,
-   * because a host without root may not have all owners. None cover times, which backup tools
-   * round.
+   * Whether checksums also cover modes, owners and extended attributes. The checksums of an export
+   * don't, because a host without root may not have all owners. None cover times, which backup
+   * tools round.
    */
   coversAttributes: boolean;
 }
@@ -95,7 +95,7 @@ export async function verifyManifest({
   return extra === undefined ? {} : report(extra, "is not in the manifest");
 }
 
-/** Returns the checksum of a file of any type. That of a directory doesn't cover its entries. */
+/** Returns the checksum of a file of any type. A directory's checksum doesn't cover its entries. */
 export function checksumFile(
   path: string,
   { coversAttributes }: { coversAttributes: boolean },

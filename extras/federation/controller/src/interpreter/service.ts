@@ -1,8 +1,8 @@
 import { healthy, type KindRules } from "./rules.ts";
 
 /**
- * The rules for Services. The addresses of a load balancer in each cluster become those of the
- * Service in the federation. Their host name is the cluster's name.
+ * The rules for Services. The addresses of a load balancer in each cluster become the addresses of
+ * the Service in the federation. Their host name is the cluster's name.
  */
 export const service: KindRules = {
   apiVersion: "v1",

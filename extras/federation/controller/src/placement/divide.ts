@@ -9,8 +9,8 @@ export interface Weight {
  * Divides replicas in proportion to weights, using the Webster (Sainte-Laguë) apportionment method.
  * Each replica goes to the cluster with the highest quotient weight / (2 * replicas so far + 1).
  * Example for 5 replicas and weights of 2 and 1: the quotients of the first cluster are 2, 0.67,
- * 0.4, and those of the second one 1, 0.33. So the clusters get 3 and 2. Ties go to the cluster
- * with fewer replicas, then by name.
+ * 0.4, and the quotients of the second are 1, 0.33. So the clusters get 3 and 2. Ties go to the
+ * cluster with fewer replicas, then by name.
  */
 export function divideByWeight(replicas: number, weights: readonly Weight[]): TargetCluster[] {
   const positive = weights.filter(({ weight }) => weight > 0);

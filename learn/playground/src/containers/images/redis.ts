@@ -117,7 +117,8 @@ const server: ContainerProgram = {
       command([name = "", ...rest]) {
         const command = COMMANDS[name.toUpperCase()];
         if (!command) return `(error) ERR unknown command '${name}'`;
-        // A command's parameters without a default value are required, except that of PING.
+        // A command that has a parameter without a default value needs at least one argument. PING
+        // is the exception.
         if (rest.length === 0 && command.length > 1 && command !== COMMANDS["PING"]) {
           return `(error) ERR wrong number of arguments for '${name.toLowerCase()}' command`;
         }

@@ -177,7 +177,7 @@ function validateAllocation(
     },
   );
 
-  // The configurations of the class and those of the claim.
+  // The list holds the configurations of both the class and the claim.
   validateList(
     devices?.config ?? [],
     `${field}.devices.config`,

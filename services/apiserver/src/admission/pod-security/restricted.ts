@@ -21,8 +21,8 @@ const VOLUMES = new Set(
 );
 
 /**
- * Checks of the level "restricted" of the Pod Security Standards. They harden pods further than
- * those of the baseline level.
+ * Checks of the level "restricted" of the Pod Security Standards. They harden pods further than the
+ * checks of the baseline level.
  */
 export const RESTRICTED: Check[] = [
   {

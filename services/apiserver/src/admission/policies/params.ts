@@ -60,8 +60,8 @@ export async function findParams(
 }
 
 /**
- * Returns the namespace of the parameters: the one that the binding names, or else that of the
- * object. It is "" for cluster-scoped kinds.
+ * Returns the namespace of the parameters: the one that the binding names, or else the object's
+ * namespace. It is "" for cluster-scoped kinds.
  */
 function resolveNamespace(
   definition: ResourceDefinition,

@@ -36,8 +36,8 @@ export interface TokenDeps {
 }
 
 /**
- * Issues and checks service account tokens: those of the TokenRequest API, and the older kind that
- * is kept in Secrets.
+ * Issues and checks service account tokens: tokens from the TokenRequest API, and the older kind
+ * that is kept in Secrets.
  */
 export class ServiceAccountTokens {
   private readonly deps: TokenDeps;

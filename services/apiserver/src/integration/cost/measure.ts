@@ -157,8 +157,8 @@ interface MeasureOptions {
   /** Called when only the measured request is left. */
   onReady?(): void;
   /**
-   * The thread for expensive validations. With it, `blockMs` is that of a real server, but `cpuMs`
-   * is meaningless.
+   * The thread for expensive validations. With it, `blockMs` is the same as on a real server, but
+   * `cpuMs` is meaningless.
    */
   validationThread?: ValidationThread;
 }

@@ -8,8 +8,8 @@ import {
 import { RegexBudget, RegexBudgetError, withRegexBudget } from "@flotilla/api/custom/regex.ts";
 
 /**
- * Validates an object with a limit on its regular expressions: schema patterns and those of CEL,
- * compiled and matched.
+ * Validates an object with a limit on its regular expressions: schema patterns and the regular
+ * expressions in CEL, compiled and matched.
  * @throws ApiError Invalid; or RequestEntityTooLarge if the limit is exceeded, regardless of the
  *   validation's result
  */

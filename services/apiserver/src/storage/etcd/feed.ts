@@ -58,7 +58,7 @@ type State =
 
 /**
  * Feed owns the server's only etcd watch, and the caches own the objects that it delivers. It
- * watches all keys, including those of other etcd clients. So its revision advances with every
+ * watches all keys, including the keys of other etcd clients. So its revision advances with every
  * write, and it is always clear whether the cache has reached a given revision.
  * 1. Changes are delivered in revision order, and a revision is never split.
  * 2. `revision` never decreases.

@@ -65,7 +65,7 @@ export class MemoryStore implements Used {
     return () => {};
   }
 
-  /** This store keeps no history other than that of its caches. */
+  /** Always fails, because this store keeps no history beyond what its caches hold. */
   async backfillHistory(_resource: string, revision: number): Promise<void> {
     throw apiError("Expired", `revision ${revision} has been compacted`);
   }

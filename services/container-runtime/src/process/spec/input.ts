@@ -37,8 +37,8 @@ export interface User {
   uid: number;
   gid: number;
   /**
-   * The supplementary groups: those of the security context, and those of the image's /etc/group
-   * that list the user as a member.
+   * The supplementary groups: the groups in the security context, and the groups in the image's
+   * /etc/group that list the user as a member.
    */
   groups: number[];
   home: string;

@@ -5,7 +5,7 @@ type Spec = NonNullable<NetworkPolicy["spec"]>;
 
 /** One step of a case: what changes, and which connections are allowed afterwards. */
 export interface Step {
-  /** Policies by "namespace/name". They replace those of the step before. */
+  /** Policies by "namespace/name". They replace the policies of the step before. */
   policies: Record<string, Spec>;
   /** Labels to add, by "namespace/pod" or "namespace". */
   labels?: Record<string, Record<string, string>>;

@@ -144,8 +144,8 @@ export function findLogs(
 }
 
 /**
- * Yields the lines of a log file that match the query. A line without a timestamp inherits that of
- * the previous line.
+ * Yields the lines of a log file that match the query. A line without a timestamp inherits the
+ * timestamp of the previous line.
  */
 export async function* logLines(
   path: string,

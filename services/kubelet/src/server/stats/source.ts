@@ -40,8 +40,8 @@ interface Totals {
 }
 
 /**
- * The resource usage of a node and its pods. The totals are those of the node's cgroup, or without
- * one those of its pods. The host's would include other nodes.
+ * The resource usage of a node and its pods. The totals come from the node's cgroup, or from its
+ * pods if the node has no cgroup. The host's totals would include other nodes.
  */
 export interface NodeUsage extends Totals {
   atMs: number;

@@ -30,7 +30,7 @@ export const desiredResources = (pod: Pod): AllocatedResources =>
 /**
  * Returns a pod's allocated resources when a kubelet first sees it. If it was running before, they
  * come from its status, because the spec may have changed while the kubelet was down. A new pod
- * gets those of its spec.
+ * gets the resources in its spec.
  */
 export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResources {
   if (isStaticPod(pod)) return desiredResources(pod); // a changed manifest leads to a new pod

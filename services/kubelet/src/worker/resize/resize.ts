@@ -132,7 +132,7 @@ export class PodResources {
         if (!this.applied.has(current.id) && !this.progress) {
           this.applied.set(current.id, requested);
         }
-        // A container without a limit inherits that of the pod, which has changed.
+        // A container without a limit inherits the pod's limit, which has changed.
         const inherits =
           podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), requested) && !inherits) continue;

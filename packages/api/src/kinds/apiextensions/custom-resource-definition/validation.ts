@@ -261,7 +261,10 @@ function joined(
   if (problems.length > 0) errors.invalid(field, value, problems.join(","));
 }
 
-/** Names the fields as upstream's messages do, which are those of v1beta1. */
+/**
+ * Validates a CRD's conversion settings. As in upstream, the messages use the field names of
+ * v1beta1.
+ */
 function validateConversion(conversion: Spec["conversion"], errors: FieldErrors): void {
   const at = "spec.conversion";
   oneOf(`${at}.strategy`, conversion?.strategy, ["None", "Webhook"], errors);

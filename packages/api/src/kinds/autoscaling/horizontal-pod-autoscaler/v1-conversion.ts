@@ -191,7 +191,10 @@ function behaviorToV1({ scaleUp, scaleDown }: Behavior): Json {
   return { ScaleUp: format(scaleUp) ?? null, ScaleDown: format(scaleDown) ?? null };
 }
 
-/** Turns internal names such as "ScaleUp" into those of version v2. Clients may use either. */
+/**
+ * Turns internal names such as "ScaleUp" into the names that version v2 uses. Clients may use
+ * either.
+ */
 function withLowerCaseNames(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withLowerCaseNames);
   if (!isObject(value)) return value;

@@ -1,7 +1,7 @@
 /**
  * Parses the schedules of CronJobs: five fields, descriptors such as "@daily", and "@every". The
- * syntax and the messages are those of ParseStandard in github.com/robfig/cron v3. Times are in the
- * time zone of the schedule.
+ * syntax and the messages match ParseStandard in github.com/robfig/cron v3. Times are in the time
+ * zone of the schedule.
  */
 
 import { assert, hasLength, parseDurationNanos, zip } from "@flotilla/base";

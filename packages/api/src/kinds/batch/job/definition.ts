@@ -66,7 +66,7 @@ function generateSelector(job: Job): void {
   if (!spec?.template || spec.manualSelector) return;
   const meta = (spec.template.metadata ??= {});
   const labels = (meta.labels ??= {});
-  // A job without labels got those of its template by default, so it gets the generated ones as
+  // A job without labels got its template's labels by default, so it gets the generated ones as
   // well.
   const shared = metadata.labels === labels || Object.keys(metadata.labels ?? {}).length === 0;
   for (const prefix of ["", PREFIX]) {

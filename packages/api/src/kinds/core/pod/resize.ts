@@ -52,8 +52,8 @@ export function keepMetadata(pod: Pod, old: Pod): void {
 }
 
 /**
- * Returns a copy of `base` whose named members are those of `source`. They are missing if `source`
- * doesn't have them.
+ * Returns a copy of `base` whose named members are taken from `source`. They are missing if
+ * `source` doesn't have them.
  */
 function replaceMembers<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
   const copy = { ...base };

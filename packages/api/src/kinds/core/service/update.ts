@@ -51,7 +51,8 @@ export function keepAllocated(spec: Spec, before: Spec): void {
 
 /**
  * Whether an update may remove one of a Service's IP families. A headless Service without a
- * selector has both families in any cluster. With its first selector, it gets those of the cluster.
+ * selector has both families in any cluster. With its first selector, it gets the cluster's
+ * families.
  */
 const mayLoseFamily = (spec: Spec, before: Spec): boolean =>
   isHeadless(before) &&

@@ -2,9 +2,9 @@ import type { KubeObject } from "../../../types.ts";
 import type { PodTemplateSpec } from "../types.ts";
 
 /**
- * Jobs and ReplicationControllers without labels have those of their template. Upstream fills them
- * in whenever it reads such an object, so they are also there after an update of the status that
- * was sent without labels and without the template.
+ * Gives a Job or ReplicationController without labels the labels of its stored template. Upstream
+ * fills them in whenever it reads such an object, so they are also there after an update of the
+ * status that was sent without labels and without the template.
  */
 export function keepTemplateLabels(
   { metadata }: KubeObject,
