@@ -45,7 +45,7 @@ export interface ConnectContext {
 /** Connects, and creates the tables or streams that the operations need. */
 export type Connect<Config> = (config: Config, context: ConnectContext) => Promise<Connection>;
 
-/** The server has refused an operation, which therefore had no effect. */
+/** Thrown when the server has refused an operation, which therefore had no effect. */
 export class RejectedError extends Error {
   override name = "RejectedError";
 }

@@ -31,8 +31,8 @@ const getProperties = (schema: JsonSchema | undefined) =>
   (schema?.["properties"] ?? {}) as Record<string, JsonSchema>;
 
 /**
- * CEL for a permission, as a list of verb, API group, resource, namespace and name. An empty
- * namespace means cluster-wide.
+ * Returns a CEL expression for a permission, as a list of verb, API group, resource, namespace and
+ * name. An empty namespace means cluster-wide.
  */
 const permission = (
   verb: string,
@@ -50,11 +50,11 @@ const buildNamespacesExpression = (selector: string): string =>
   `(has(${selector}.pods) && size(${selector}.pods) > 0 ? ${selector}.pods.map(name, name)` +
   ` : has(${selector}.namespaces) && size(${selector}.namespaces) > 0 ? ${selector}.namespaces : [request.namespace])`;
 
-/** CEL for the specs of all faults of one kind in the object. */
+/** Returns a CEL expression for the specs of all faults of one kind in the object. */
 const buildSpecsExpression = ({ name, field }: FaultKind<unknown>): string =>
   `(request.kind.kind == '${name}' ? [object.spec] : variables.holders.filter(h, has(h.${field})).map(h, h.${field}))`;
 
-/** CEL for the permissions that the faults of one kind need. */
+/** Returns a CEL expression for the permissions that the faults of one kind need. */
 function buildPermissionsExpression(kind: FaultKind<unknown>): string {
   const { selector, target } = getProperties(kind.schema);
   const namespaces = selector ? [buildNamespacesExpression("spec.selector")] : ["['']"];

@@ -27,7 +27,7 @@ export const getApiHost = (
   { controlPlaneEndpoint }: ClusterSettings,
 ): string => controlPlaneEndpoint.replace(/:\d+$/, "") || node.address;
 
-/** Preflight checks for control plane nodes, in addition to `nodeChecks`. */
+/** Returns the preflight checks for control plane nodes, in addition to `nodeChecks`. */
 export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
   ...PORTS.map(portOpen),
   ...COMPONENTS.map((component) => fileAvailable(join(host.manifests, `${component}.yaml`))),

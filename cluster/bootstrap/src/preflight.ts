@@ -78,7 +78,7 @@ export async function runChecks(
 
 const BINARIES = ["crun", "catatonit", "ip", "nft", "nsenter", "unshare", "mount"];
 
-/** Preflight checks for every node. */
+/** Returns the preflight checks for every node. */
 export const nodeChecks = (path: string): Check[] => [
   ...BINARIES.map((binary) => inPath(binary, path)),
   portOpen(10250),

@@ -21,7 +21,10 @@ export class ControlError extends Error {
   }
 }
 
-/** flotillad has shown what a file would take from the host, and needs the user's consent. */
+/**
+ * Thrown when flotillad has shown what a file would take from the host, and needs the user's
+ * consent.
+ */
 export class ConsentError extends ControlError {
   override name = "ConsentError";
 }

@@ -1,9 +1,9 @@
-/** The command line is invalid. */
+/** Thrown when the command line is invalid. */
 export class UsageError extends Error {
   override name = "UsageError";
 }
 
-/** A command would give away the causes of the open drill. */
+/** Thrown when a command would give away the causes of the open drill. */
 export class DrillLockedError extends Error {
   override name = "DrillLockedError";
 

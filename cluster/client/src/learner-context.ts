@@ -9,9 +9,10 @@ const BEGINNING = ["start", "reset", "next"];
 const CONTINUING = ["check", "answer", "hint", "status", "give-up"];
 
 /**
- * Labs and drills tell the learner to drain nodes and delete objects with a plain `kubectl`, so
- * none begins while that would go to another cluster. Later it is only a warning, because some labs
- * have the learner build a second cluster and use it.
+ * Checks that a plain `kubectl` would use this cluster. Labs and drills tell the learner to drain
+ * nodes and delete objects with a plain `kubectl`, so none begins while that would go to another
+ * cluster. Later it is only a warning, because some labs have the learner build a second cluster
+ * and use it.
  * @throws UsageError
  */
 export function checkLearnerContext(

@@ -4,8 +4,8 @@ export class UsageError extends Error {
 }
 
 /**
- * A command was refused, because it would erase data that can't be saved first. The message says
- * what and why. The client adds how to discard the data.
+ * Thrown when a command is refused because it would erase data that can't be saved first. The
+ * message says what and why. The client adds how to discard the data.
  */
 export class DataLossError extends Error {
   override name = "DataLossError";
@@ -24,7 +24,7 @@ export class NoSuchFaultError extends Error {
   override name = "NoSuchFaultError";
 }
 
-/** The fault was healed on request. Its owner must not inject it again. */
+/** Thrown for a fault that was healed on request. Its owner must not inject it again. */
 export class HealedFaultError extends NoSuchFaultError {
   override name = "HealedFaultError";
 }

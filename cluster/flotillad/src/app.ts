@@ -160,7 +160,10 @@ export async function createFlotillad(
   };
 }
 
-/** Listening on all addresses is taken as the sign that flotillad runs in a container. */
+/**
+ * Whether flotillad listens on all addresses, which is taken as the sign that it runs in a
+ * container.
+ */
 const listensOnAllAddresses = ({ bindAddress }: FlotilladConfig): boolean =>
   bindAddress === "0.0.0.0";
 

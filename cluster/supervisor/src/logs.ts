@@ -27,8 +27,8 @@ export function containerLogs(podLogs: string, component: string): string[] {
 }
 
 /**
- * Path of the log of the container that ran before a component's newest one. Undefined if there was
- * none.
+ * Returns the path of the log of the container that ran before a component's newest one, or
+ * undefined if there was none.
  */
 export const previousContainerLog = (podLogs: string, component: string): string | undefined =>
   // Each container has a file "<restart count>.log". The others are its rotated logs.

@@ -265,7 +265,10 @@ export function groupVersion(group: string, version: string): string {
   return group === "" ? version : `${group}/${version}`;
 }
 
-/** Custom resources cannot be sent as protobuf, since their fields have no numbers. */
+/**
+ * Returns the error for a request body with an unsupported media type. Custom resources cannot be
+ * sent as protobuf, since their fields have no numbers.
+ */
 function unknownFormat({ custom }: ExpectedKind): ApiError {
   const known = `application/json, application/yaml${custom ? "" : `, ${PROTOBUF_MEDIA_TYPE}`}`;
   return apiError(

@@ -110,8 +110,8 @@ function legacyResource(def: ResourceDefinition, hash?: (storedAs: string) => st
 }
 
 /**
- * Group and version appear only if the body's kind is in another group. `kubectl drain` looks for
- * policy/v1 on pods/eviction.
+ * Returns a subresource's entry in a legacy resource list. Group and version appear only if the
+ * body's kind is in another group. `kubectl drain` looks for policy/v1 on pods/eviction.
  */
 function legacySubresource(def: ResourceDefinition, sub: SubresourceDefinition): object {
   return {

@@ -266,7 +266,10 @@ export class FieldErrors {
   }
 }
 
-/** "subsets[0].addresses[1].ip" → subsets, addresses, ip */
+/**
+ * Returns the field names in a path, such as subsets, addresses and ip for
+ * "subsets[0].addresses[1].ip".
+ */
 const namesIn = (field: string): string[] => field.replace(/\[\d+\]/g, "").split(".");
 
 /** Returns all values at a path, whichever list item they are in, because items may have moved. */
@@ -294,7 +297,10 @@ function show(value: unknown): string {
 
 const MAPS = new Set(["annotations", "labels", "matchLabels", "nodeSelector"]);
 
-/** Go prints struct fields in declaration order, and map entries sorted by key. */
+/**
+ * Orders the members of a value as Go prints them: struct fields in declaration order, and map
+ * entries by key.
+ */
 function sorted(name: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if ("matchExpressions" in value && "matchLabels" in value) {

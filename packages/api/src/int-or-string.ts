@@ -1,4 +1,4 @@
-/** An IntOrString is a number, or a string such as "25%" or the name of a port. */
+/** A number, or a string such as "25%" or the name of a port. */
 export type IntOrString = number | string;
 
 const PERCENT = /^[0-9]+%$/;

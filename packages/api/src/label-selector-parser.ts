@@ -27,7 +27,7 @@ interface Token {
 
 const END: Token = { type: "end", text: "" };
 
-/** A label selector is malformed. The message is upstream's. */
+/** Thrown when a label selector is malformed. The message is upstream's. */
 export class SelectorSyntaxError extends Error {}
 
 /**

@@ -409,8 +409,8 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
 }
 
 /**
- * Upstream's semantic equality treats empty and nil lists as equal, and compares quantities by
- * value.
+ * Whether the specs of two objects differ. Upstream's semantic equality treats empty and nil lists
+ * as equal, and compares quantities by value.
  */
 function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
   const getSpec = (of: KubeObject) =>

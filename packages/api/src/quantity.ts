@@ -21,12 +21,12 @@ export const QUANTITY_ERRORS = {
   suffix: "unable to parse quantity's suffix",
 } as const;
 
-/** A string is not a valid quantity. The message is upstream's. */
+/** Thrown when a string is not a valid quantity. The message is upstream's. */
 export class QuantityError extends Error {
   override name = "QuantityError";
 }
 
-/** The quantity has too many digits for Flotilla. Upstream would parse it. */
+/** Thrown when a quantity has too many digits for Flotilla. Upstream would parse it. */
 export class QuantitySizeError extends QuantityError {}
 
 const NANO = 1_000_000_000n;

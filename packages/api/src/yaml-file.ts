@@ -19,7 +19,10 @@ import { cloneJson } from "./json-equal.ts";
 
 export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
-/** A text isn't YAML that Flotilla accepts. The message is one line, and has no file name. */
+/**
+ * Thrown when a text isn't YAML that Flotilla accepts. The message is one line, and has no file
+ * name.
+ */
 export class YamlError extends Error {
   override name = "YamlError";
 }

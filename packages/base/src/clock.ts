@@ -46,7 +46,10 @@ export function sleep(
  */
 let formatted = { second: Number.NaN, text: "" };
 
-/** RFC 3339 in UTC with whole seconds, as metav1.Time is written ("2006-01-02T15:04:05Z"). */
+/**
+ * Formats a time as RFC 3339 in UTC with whole seconds, as metav1.Time is written
+ * ("2006-01-02T15:04:05Z").
+ */
 export function rfc3339(epochMs: number): string {
   const second = Math.floor(epochMs / 1000);
   if (second !== formatted.second) {
@@ -55,7 +58,7 @@ export function rfc3339(epochMs: number): string {
   return formatted.text;
 }
 
-/** RFC 3339 in UTC with microseconds, as metav1.MicroTime is written. */
+/** Formats a time as RFC 3339 in UTC with microseconds, as metav1.MicroTime is written. */
 export function rfc3339Micro(epochMs: number): string {
   const wholeMs = Math.floor(epochMs);
   // Rounded, because a number of this size has only about a quarter of a microsecond of precision.

@@ -110,7 +110,7 @@ export const formatCidr = ({ bits, address, prefix }: IpRange): string =>
 /** The number of addresses in a CIDR. */
 export const countAddresses = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
 
-/** The nth address of a CIDR; 0 is the network address. */
+/** Returns the nth address of a CIDR; 0 is the network address. */
 export const addressAt = ({ bits, address }: IpRange, n: number | bigint): string =>
   formatIp({ bits, value: address + BigInt(n) });
 

@@ -2,13 +2,13 @@ import { assert } from "./assert.ts";
 
 /** Source of randomness. Production code uses the system's generator; tests use a seeded one. */
 export interface Random {
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   next(): number;
-  /** `size` random bytes. */
+  /** Returns `size` random bytes. */
   bytes(size: number): Uint8Array;
 }
 
-/** Uniform integer in [0, bound). */
+/** Returns a uniformly distributed integer in [0, bound). */
 export function randomInt(random: Random, bound: number): number {
   return Math.floor(random.next() * bound);
 }

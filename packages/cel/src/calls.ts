@@ -145,8 +145,8 @@ const countingWork =
   };
 
 /**
- * `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't
- * an optional is returned as it is.
+ * Compiles a call of `or` or `orValue`. Both evaluate their argument only if the optional is empty.
+ * A receiver that isn't an optional is returned as it is.
  */
 function alternative(name: "or" | "orValue", [receiver, otherwise]: Runs) {
   assert(receiver && otherwise, `${name} needs a receiver and an argument`);

@@ -6,7 +6,10 @@ export interface Issue {
   message: string;
 }
 
-/** The expression has syntax or type errors. `message` has the layout of cel-go's error printer. */
+/**
+ * Thrown when an expression has syntax or type errors. `message` has the layout of cel-go's error
+ * printer.
+ */
 export class CompileError extends Error {
   override name = "CompileError";
   readonly issues: readonly Issue[];
@@ -18,8 +21,8 @@ export class CompileError extends Error {
 }
 
 /**
- * Evaluation has failed, for example because of a missing key, a division by zero or a missing
- * overload. `||` and `&&` may ignore such an error.
+ * Thrown when an evaluation fails, for example because of a missing key, a division by zero or a
+ * missing overload. `||` and `&&` may ignore such an error.
  */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
@@ -36,7 +39,7 @@ export class EvaluationError extends Error {
   }
 }
 
-/** The cost limit is exceeded. No operator ignores this error. */
+/** Thrown when the cost limit is exceeded. No operator ignores this error. */
 export class CostError extends Error {
   override name = "CostError";
 

@@ -28,7 +28,8 @@ export function compileRegex(pattern: string): ReturnType<typeof compilePattern>
 }
 
 /**
- * Upstream's costs only depend on the length of a pattern, so its real work is limited separately.
+ * Runs a function within the evaluation's budget for regular expressions. Upstream's costs only
+ * depend on the length of a pattern, so its real work is limited separately.
  * @throws WorkLimitError
  */
 function limited<T>(evaluation: Evaluation, run: () => T): T {

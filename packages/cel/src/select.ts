@@ -41,8 +41,8 @@ export function readOptionalIndex(operand: Value, index: Value): Value {
 }
 
 /**
- * Values that are neither maps nor lists have no members. So `has(oldObject.spec)` is false if
- * there is no old object.
+ * Returns a member of a map or a list, or undefined if there is none. Values that are neither maps
+ * nor lists have no members. So `has(oldObject.spec)` is false if there is no old object.
  */
 function lookUp(operand: Value, index: Value): Value | undefined {
   if (operand instanceof MapValue) return operand.get(index);

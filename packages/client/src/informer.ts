@@ -7,8 +7,8 @@ export interface Lister<T> {
   readonly size: number;
   get(name: string, namespace?: string): Stored<T> | undefined;
   /**
-   * With `matchLabels` in the selector and a namespace, only the objects that have one of these
-   * labels are visited.
+   * Returns the cached objects that match the filter. With `matchLabels` in the selector and a
+   * namespace, only the objects that have one of these labels are visited.
    */
   list(filter?: { namespace?: string; selector?: LabelSelector }): Stored<T>[];
   /** Returns the objects under `key` in an index that was defined with InformerOptions.indexers. */

@@ -38,14 +38,17 @@ export class ControllerExpectations {
   }
 
   /**
-   * `ids` identify the objects, since each deletion causes two events: first deletionTimestamp is
-   * set, then the object disappears.
+   * Records that these objects are about to be deleted. `ids` identify the objects, since each
+   * deletion causes two events: first deletionTimestamp is set, then the object disappears.
    */
   expectDeletions(key: string, ids: string[]): void {
     for (const id of ids) this.entry(key).deletions.add(id);
   }
 
-  /** Must also be called for a creation that failed, because no event will ever come for it. */
+  /**
+   * Records that an expected creation was observed. Must also be called for a creation that failed,
+   * because no event will ever come for it.
+   */
   creationObserved(key: string): void {
     const entry = this.entries.get(key);
     if (!entry) return;

@@ -1,6 +1,6 @@
 /**
- * Deep equality as the API defines it: inside an object, absent, null, "", 0, false, [] and {} all
- * mean "not set" (Go's omitempty).
+ * Whether two values are deeply equal as the API defines it: inside an object, absent, null, "", 0,
+ * false, [] and {} all mean "not set" (Go's omitempty).
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;

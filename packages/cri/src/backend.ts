@@ -47,7 +47,7 @@ export interface Backend {
   ownsSandbox(id: string): Promise<boolean>;
   ownsContainer(id: string): Promise<boolean>;
   runSandbox(config: PodSandboxConfig): Promise<string>;
-  /** Idempotent: succeeds if the sandbox is already stopped or unknown. */
+  /** Stops the sandbox. Also succeeds if the sandbox is already stopped or unknown. */
   stopSandbox(id: string): Promise<void>;
   /** Removes the sandbox and its containers. Idempotent. */
   removeSandbox(id: string): Promise<void>;

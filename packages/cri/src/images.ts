@@ -118,7 +118,10 @@ export async function addImage(
   return { ...entry, sizeBytes, id: computeImageId(stored) };
 }
 
-/** Nodes mount the registry at another path, so files in it are named relative to their entry. */
+/**
+ * Returns the path to record for a root file system. Nodes mount the registry at another path, so
+ * files in it are named relative to their entry.
+ */
 const relocatable = (imageDir: string, rootfs: string): string =>
   dirname(rootfs) === imageDir ? basename(rootfs) : rootfs;
 

@@ -94,7 +94,10 @@ class Session {
     this.found.push({ ...finding, evidence: fresh, about, similarCount: 0 });
   }
 
-  /** Components often write the same message into an event and into the status of the object. */
+  /**
+   * Whether an event only repeats text that was already reported for its object. Components often
+   * write the same message into an event and into the status of the object.
+   */
   private isRepeated({ kind, of, text }: Evidence): boolean {
     const message = text.replace(/^Error: /, "");
     return kind === "event" && message !== "" && (this.texts.get(of) ?? "").includes(message);

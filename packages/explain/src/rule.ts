@@ -20,7 +20,10 @@ export interface Evidence {
   atMs?: number;
 }
 
-/** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
+/**
+ * The severity of a finding. "problem" requires action, "waiting" may resolve by itself, and "fact"
+ * is informational.
+ */
 export type Severity = "problem" | "waiting" | "fact";
 
 export interface Finding {
@@ -42,8 +45,8 @@ export interface Rule<T = any> {
   /** The other kinds that it reads from the snapshot. */
   reads: readonly ResourceType[];
   /**
-   * Must only report what the object, the snapshot and their events show. `snapshot.all` returns
-   * undefined for a kind that could not be listed.
+   * Returns the findings about an object. It must only report what the object, the snapshot and
+   * their events show. `snapshot.all` returns undefined for a kind that could not be listed.
    */
   explain(object: T, snapshot: ClusterSnapshot): Finding[];
 }

@@ -18,8 +18,8 @@ export function similarName(name: string, candidates: Iterable<string>): string 
 }
 
 /**
- * The sentence `There is "settings".`, if an object of this kind has a name like the missing one.
- * It begins with a space.
+ * Returns a sentence such as `There is one called "settings".` if an object of this kind has a name
+ * like the missing one. The sentence begins with a space. Otherwise, the text is empty.
  */
 export function alternative(
   snapshot: ClusterSnapshot,

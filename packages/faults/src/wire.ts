@@ -50,7 +50,10 @@ export function decodeFault(fault: Fault): FaultSpec | undefined {
   }
 }
 
-/** Equal messages give the same text, whatever the order of their fields. */
+/**
+ * Serializes a fault as JSON. Equal messages give the same text, whatever the order of their
+ * fields.
+ */
 const serialize = (fault: Fault): string =>
   JSON.stringify(fault, (_key, value) =>
     typeof value === "object"

@@ -8,7 +8,7 @@ export interface Handle {
   /** May return another buffer for the following reads. */
   onread: (this: Handle) => Uint8Array | undefined;
   onconnection: (status: number, client: Handle) => void;
-  /** Port 0 lets the kernel choose one. */
+  /** Binds the socket to an address. Port 0 lets the kernel choose a port. */
   bind(address: string, port: number): number;
   bind6(address: string, port: number, flags: number): number;
   connect(request: object, address: string, port: number): number;
@@ -28,7 +28,10 @@ export interface Handle {
 
 export interface Raw {
   newSocket(): Handle;
-  /** `oncomplete` gets libuv's status: 0 or a negative errno. */
+  /**
+   * Creates the request object for `connect`. `oncomplete` gets libuv's status: 0 or a negative
+   * errno.
+   */
   connectRequest(oncomplete: (status: number) => void): object;
   writeRequest(oncomplete: (status: number) => void): object;
   shutdownRequest(oncomplete: (status: number) => void): object;

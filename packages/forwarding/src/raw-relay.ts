@@ -180,5 +180,5 @@ function finish(direction: Direction, opposite: Direction, reset: boolean): void
   direction.release();
 }
 
-/** Node requires `onread` to be a function. */
+/** Does nothing. Node requires `onread` to be a function. */
 function ignore(): undefined {}

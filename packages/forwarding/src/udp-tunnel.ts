@@ -42,7 +42,7 @@ function readDatagrams(stream: Socket, handle: (datagram: Buffer) => void): void
 
 const socketFor = (address: string): UdpSocket => createSocket(isIPv6(address) ? "udp6" : "udp4");
 
-/** UDP may lose any datagram, so one that can't be sent is dropped. */
+/** Ignores a send error. UDP may lose any datagram, so one that can't be sent is dropped. */
 const dropOnError = () => {};
 
 /**

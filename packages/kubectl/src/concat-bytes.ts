@@ -1,4 +1,4 @@
-/** `Buffer.concat` without Node.js. */
+/** Concatenates byte arrays like `Buffer.concat`, but without Node.js. */
 export function concatBytes(chunks: readonly Uint8Array[]): Uint8Array {
   const all = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
   let offset = 0;

@@ -42,7 +42,7 @@ export class AggregateCommandError extends Error {
   }
 }
 
-/** The API server can't be reached. */
+/** Thrown when the API server can't be reached. */
 export class ConnectionError extends Error {
   override name = "ConnectionError";
   readonly server: string;

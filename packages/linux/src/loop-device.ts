@@ -172,7 +172,7 @@ function readInfo(device: number): Buffer {
   return info;
 }
 
-/** While a loop device is open, it stays attached to its file. */
+/** An open loop device. It stays attached to its file while it is open. */
 export interface OpenLoopDevice extends Disposable {
   path: string;
 }

@@ -5,7 +5,7 @@ const MAX_LEAF_KEYS = 64;
 /** A leaf with fewer keys is merged with the next one if both together fill at most half a leaf. */
 const MIN_LEAF_KEYS = 16;
 
-/** `heads` has the newest version of each of the `keys`. */
+/** A leaf of the index. `heads` has the newest version of each of the `keys`. */
 interface Leaf {
   readonly keys: Bytes[];
   readonly heads: Version[];

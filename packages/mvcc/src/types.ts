@@ -1,9 +1,9 @@
 import type { Version } from "./version.ts";
 
 /**
- * Keys and values are byte strings: JavaScript strings in which every character
- * stands for one byte (0..255). They compare with `<` exactly as the bytes do,
- * serve as map keys, and take half the memory of small byte arrays.
+ * The type of keys and values: a JavaScript string in which every character stands for one byte
+ * (0..255). Such strings compare with `<` exactly as the bytes do, serve as map keys, and take half
+ * the memory of small byte arrays.
  */
 export type Bytes = string;
 

@@ -158,7 +158,10 @@ export class Values {
     return all.subarray(at, at + length);
   }
 
-  /** Must be called when a value of this length is no longer needed. */
+  /**
+   * Releases a value's bytes in a slab. Must be called when a value of this length is no longer
+   * needed.
+   */
   release(slab: Slab, length: number): void {
     slab.liveBytes -= length;
     this.liveBytes -= length;

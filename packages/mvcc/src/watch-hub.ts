@@ -14,7 +14,10 @@ export interface WatchSpec extends KeyRange {
  * `catchUp`.
  */
 export interface WatchSink {
-  /** Backpressure: false while the receiver has not consumed earlier events. */
+  /**
+   * Whether the receiver can take more events. It is false until the receiver has consumed earlier
+   * ones.
+   */
   writable(): boolean;
   /**
    * Delivers all new matching versions up to some revision. The versions of one revision are never

@@ -119,7 +119,7 @@ export function repositoryAt({ rewrites = {} }: Endpoint, repository: string): s
 const isLocal = (host: string): boolean =>
   /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);
 
-/** As in k3s, an endpoint without a scheme uses HTTPS. */
+/** Adds "https://" to an endpoint without a scheme, as k3s does. */
 const withScheme = (endpoint: string): string =>
   endpoint.includes("://") ? endpoint : `https://${endpoint}`;
 

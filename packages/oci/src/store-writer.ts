@@ -19,7 +19,7 @@ export interface StoreWriter {
     credentials: Credentials | undefined,
     signal: AbortSignal,
   ): Promise<StoredImage>;
-  /** Idempotent. */
+  /** Removes an image reference. The call is idempotent. */
   remove(reference: string): Promise<void>;
   close(): void;
 }

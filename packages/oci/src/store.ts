@@ -332,7 +332,7 @@ export class ImageStore {
     }
   }
 
-  /** Images that were used recently are removed last. */
+  /** Sets the file's modification time to now. Images that were used recently are removed last. */
   private markUsed(file: string): void {
     const now = new Date(this.clock.now());
     utimesSync(file, now, now);

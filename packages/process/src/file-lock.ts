@@ -6,7 +6,10 @@ const SQLITE_BUSY = 5;
 /** The poll interval while a lock is held elsewhere. An attempt takes less than 0.1 ms. */
 const POLL_INTERVAL_MS = 20;
 
-/** A shared lock can have several holders, as long as there is no exclusive one. */
+/**
+ * The kind of a file lock. A shared lock can have several holders, as long as there is no exclusive
+ * one.
+ */
 export type LockKind = "shared" | "exclusive";
 
 /** The statements that acquire each kind of lock, which is held until ROLLBACK. */

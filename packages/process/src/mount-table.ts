@@ -95,8 +95,8 @@ export function countMountsAt(path: string): number {
 }
 
 /**
- * Call this before a recursive delete, which would otherwise delete the contents of a mounted
- * volume.
+ * Checks that nothing is mounted in a directory. Call this before a recursive delete, which would
+ * otherwise delete the contents of a mounted volume.
  * @throws Error
  */
 export function assertNoMountsIn(path: string): void {

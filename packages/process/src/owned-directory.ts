@@ -15,7 +15,10 @@ export interface DirectoryKind {
   marker: string;
 }
 
-/** "unused" means that nothing exists at the path, or an empty directory. */
+/**
+ * Whose directory is at a path. "unused" means that nothing exists at the path, or an empty
+ * directory.
+ */
 export type Ownership = "unused" | "owned" | "foreign";
 
 export class ForeignDirectoryError extends Error {

@@ -77,10 +77,10 @@ export function isAlive(id: ProcessId | undefined): boolean {
 const PF_EXITING = 0x4;
 
 /**
- * The init process of a PID namespace doesn't become a zombie until all others in the namespace
- * have been reaped. That never happens to an orphan in a container whose own init doesn't reap. By
- * then the process has released its files and namespaces and has killed the others, so it counts as
- * exited.
+ * Whether a process has exited, and only waits for other processes to be reaped. The init process
+ * of a PID namespace doesn't become a zombie until all others in the namespace have been reaped.
+ * That never happens to an orphan in a container whose own init doesn't reap. By then the process
+ * has released its files and namespaces and has killed the others, so it counts as exited.
  */
 function waitsForReaper(pid: number, statLine: string): boolean {
   const flags = Number(statLine.slice(statLine.lastIndexOf(")") + 2).split(" ")[6]);

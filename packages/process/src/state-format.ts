@@ -8,7 +8,7 @@ import { readOptionalJson } from "./optional-json.ts";
  */
 export const STATE_FORMAT = 3;
 
-/** State on disk has a format that this version of Flotilla can't read. */
+/** Thrown when state on disk has a format that this version of Flotilla can't read. */
 export class StateFormatError extends Error {
   override name = "StateFormatError";
 }

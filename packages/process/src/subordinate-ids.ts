@@ -47,7 +47,7 @@ interface Maps {
   groups: string[];
 }
 
-/** This user has no subordinate IDs, or a tool that maps them is missing. */
+/** Thrown when this user has no subordinate IDs, or a tool that maps them is missing. */
 class NoSubordinateIdsError extends Error {}
 
 /**

@@ -92,7 +92,7 @@ export class RawNode {
     becomeFollower(this.core, hardState.term, NONE);
   }
 
-  /** Must be called at regular intervals. */
+  /** Advances the logical clock by one tick. Must be called at regular intervals. */
   tick(): void {
     const { core } = this;
     if (core.role.kind === "leader") return tickLeader(core, core.role);
@@ -233,8 +233,8 @@ export class RawNode {
   }
 
   /**
-   * Must be called if time has passed without ticks, because the leader's lease may have expired
-   * unnoticed.
+   * Drops the leader's read lease. Must be called if time has passed without ticks, because the
+   * leader's lease may have expired unnoticed.
    */
   dropLease(): void {
     if (this.core.role.kind === "leader") this.core.role.lease?.drop();
@@ -301,7 +301,10 @@ export class RawNode {
     return ready;
   }
 
-  /** Must be called when all Readys up to `token` are durable. */
+  /**
+   * Records that log entries are durable, and delivers the messages to this member that waited for
+   * them. Must be called when all Readys up to `token` are durable.
+   */
   persisted(token: number): void {
     const { core } = this;
     core.log.written(token);
@@ -313,9 +316,9 @@ export class RawNode {
   }
 
   /**
-   * Must be called when a committed membership change is applied. Returns the new configuration. A
-   * removed leader keeps leading but drops proposals. The caller should stop it once the others
-   * know of the change.
+   * Applies a membership change. Must be called when a committed membership change is applied.
+   * Returns the new configuration. A removed leader keeps leading but drops proposals. The caller
+   * should stop it once the others know of the change.
    * @throws ConfChangeError if the change is invalid
    */
   applyConf(change: ConfChange): Conf {

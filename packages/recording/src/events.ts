@@ -181,7 +181,7 @@ export interface PodScheduled extends Timestamped {
   pod: Key<"pod">;
   node: string;
 }
-/** The image was pulled, or was there already. */
+/** Reports that an image was pulled, or was there already. */
 export interface ImagePulled extends Timestamped {
   type: "image-pulled";
   pod: Key<"pod">;

@@ -65,7 +65,10 @@ export class LiveTable {
   }
 }
 
-/** Hot path: most entries are set many times without a change. Few fields are non-primitive. */
+/**
+ * Whether two entries have equal fields. This is a hot path, because most entries are set many
+ * times without a change. Few fields are non-primitive.
+ */
 function isSame(one: object, other: object): boolean {
   const before = one as Record<string, unknown>;
   const now = other as Record<string, unknown>;

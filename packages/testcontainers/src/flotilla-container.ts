@@ -39,7 +39,7 @@ export class FlotillaContainer extends GenericContainer {
     return this;
   }
 
-  /** Further options of `flotilla up`, such as "--failover=fast". */
+  /** Sets further options of `flotilla up`, such as "--failover=fast". */
   withOptions(...options: readonly string[]): this {
     this.options = options;
     return this;

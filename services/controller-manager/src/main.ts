@@ -104,9 +104,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
 }
 
 /**
- * As upstream, a new leader exits if it may not read its first controller's account, so that
- * another can take over. Other errors don't matter, because tokens are requested when they are
- * needed.
+ * Wraps `accounts.of` so that its first call also checks access to the service account. As
+ * upstream, a new leader exits if it may not read its first controller's account, so that another
+ * can take over. Other errors don't matter, because tokens are requested when they are needed.
  */
 function exitIfForbidden(accounts: AccountClients, client: ApiClient): AccountClients["of"] {
   const check = (name: string) =>

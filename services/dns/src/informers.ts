@@ -65,7 +65,10 @@ export function createClusterState({
   };
 }
 
-/** Index key: the multicluster service name of an imported Service. */
+/**
+ * Returns the index key of a Service, which is the multicluster service name of an imported
+ * Service.
+ */
 const importedAs = ({ metadata }: Service): string[] => {
   const name = metadata.labels?.[IMPORTED_NAME];
   return name ? [`${metadata.namespace}/${name}`] : [];

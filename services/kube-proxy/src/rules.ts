@@ -19,7 +19,10 @@ export interface NodeInfo extends NodeTopology {
   podRanges: readonly string[];
 }
 
-/** CIDRs of the in-cluster clients that this node can recognize: pods and the node itself. */
+/**
+ * Returns the CIDRs of the in-cluster clients that this node can recognize: pods and the node
+ * itself.
+ */
 const internalCidrs = ({ podRanges, localAddresses }: NodeInfo): string[] => [
   ...podRanges,
   ...localAddresses.map((ip) => `${ip}/${getIpFamily(ip) === "IPv6" ? 128 : 32}`),

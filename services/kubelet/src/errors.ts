@@ -31,8 +31,8 @@ export class StartError extends Error {
 }
 
 /**
- * A pod can't be started or stopped right now. `reason` is the event's reason. The sync is retried
- * with backoff.
+ * Thrown when a pod can't be started or stopped right now. `reason` is the event's reason. The sync
+ * is retried with backoff.
  */
 export class SyncError extends Error {
   override name = "SyncError";
@@ -51,8 +51,8 @@ export class SyncError extends Error {
 }
 
 /**
- * A pod can never run on this node. It fails with this reason, so that its controller creates a
- * replacement.
+ * Thrown when a pod can never run on this node. The pod fails with this reason, so that its
+ * controller creates a replacement.
  */
 export class PodRejectionError extends Error {
   override name = "PodRejectionError";

@@ -111,7 +111,10 @@ export class Scheduler {
     return undefined;
   }
 
-  /** Must be called whenever a pod may have become schedulable. Frequent calls are cheap. */
+  /**
+   * Schedules a run of the scheduling loop. Must be called whenever a pod may have become
+   * schedulable. Frequent calls are cheap.
+   */
   notify(): void {
     if (!this.running || this.runScheduled) return;
     this.wake?.cancel();

@@ -146,6 +146,8 @@ class Search {
   }
 
   /**
+   * Searches for a failure by running schedules on several copies of the application at once.
+   *
    *   copy 1     | pods | pods | pods | pods |       |
    *   copy 2     | pods | pods | pods | pods |       | …
    *   original   |                           | nodes |

@@ -8,7 +8,10 @@ export interface TaskResult {
   stdout: string;
 }
 
-/** Chaos Mesh's expressions look like CEL, and those in its documentation mean the same in both. */
+/**
+ * Compiles a branch's expression as CEL. Chaos Mesh's expressions look like CEL, and those in its
+ * documentation mean the same in both.
+ */
 const compileExpression = (expression: string): Program =>
   compile(expression, { variables: { exitCode: INT, stdout: STRING } });
 

@@ -185,10 +185,11 @@ class Injector {
   }
 
   /**
-   * Before each read(2), the kernel gets the attributes by the file's handle, and drops the cached
-   * pages if the modification time has changed (FUSE_AUTO_INVAL_DATA). A new time thus makes the
-   * read reach the rules. stat(2) passes no handle, and so never sees that time. Direct I/O would
-   * be simpler, but it makes shared mmap(2) fail.
+   * Returns a file's attributes, with a new modification time if a rule affects its reads. Before
+   * each read(2), the kernel gets the attributes by the file's handle, and drops the cached pages
+   * if the modification time has changed (FUSE_AUTO_INVAL_DATA). A new time thus makes the read
+   * reach the rules. stat(2) passes no handle, and so never sees that time. Direct I/O would be
+   * simpler, but it makes shared mmap(2) fail.
    */
   private async revalidate(request: RequestOf<"getattr">): Promise<CachedAttributes> {
     const result = this.changeAttributes("getattr", request, await this.inner.getattr(request));

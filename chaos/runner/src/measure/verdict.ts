@@ -187,7 +187,7 @@ const unmeasured = (name: MetricName): string =>
 const firstLine = (text: string): string => beforeFirst(text, "\n");
 
 /**
- * The overall verdict is the worst verdict of any run.
+ * Returns the overall verdict, which is the worst verdict of any run.
  * @param isIncorrect whether a run has found incorrect data. That outweighs an aborted run, which
  *   the damage may well have caused
  */

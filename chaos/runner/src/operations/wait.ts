@@ -14,7 +14,7 @@ export interface OperationDeps {
   signal: AbortSignal;
 }
 
-/** An operation can't complete because of the application. */
+/** Thrown when an operation can't complete because of the application. */
 export class BlockedError extends Error {
   override name = "BlockedError";
   readonly blocked: NonNullable<Problem["blocked"]>;

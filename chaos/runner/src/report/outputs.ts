@@ -1,6 +1,8 @@
 import type { RunResult } from "../measure/verdict.ts";
 
-/** The deduplicated output of the failed checks of all runs, each with its failure reason. */
+/**
+ * Returns the deduplicated output of the failed checks of all runs, each with its failure reason.
+ */
 export function listOutputs(runs: readonly RunResult[]): { reason: string; output: string }[] {
   const all = runs
     .flatMap(({ problems }) => problems)

@@ -169,7 +169,7 @@ export function workloadJson({ history, anomalies, ...rest }: ClientWorkloadResu
   return { ...rest, operations: history.length, anomalies: bounded };
 }
 
-/** All operations of all runs, one per line. */
+/** Formats all operations of all runs, one per line. */
 export const historyLines = (runs: readonly RunResult[]): string =>
   runs
     .flatMap(({ workloads }, i) =>

@@ -31,7 +31,7 @@ export interface RoleTrackerDeps extends HolderDeps {
   progress: (text: string, atMs: number) => void;
 }
 
-/** A fault can't start, because nobody holds a role or too many do. */
+/** Thrown when a fault can't start, because nobody holds a role or too many do. */
 export class UnresolvedRoleError extends Error {
   override name = "UnresolvedRoleError";
 }

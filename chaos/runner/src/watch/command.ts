@@ -3,7 +3,7 @@ import { hasErrorCode } from "@flotilla/base";
 import type { Attempt } from "./attempt.ts";
 import { CheckError, MAX_OUTPUT_LENGTH, withLastLine } from "./output.ts";
 
-/** A command has exited by itself, with a code other than 0. */
+/** Thrown when a command has exited by itself, with a code other than 0. */
 export class ExitError extends CheckError {
   override name = "ExitError";
   readonly exitCode: number;

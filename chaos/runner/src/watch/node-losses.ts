@@ -51,8 +51,9 @@ export class NodeLosses {
   }
 
   /**
-   * Nodes per second, from the first eviction until nodes came back. The first eviction doesn't
-   * count, since a token bucket allows it at once. Undefined if no fault took a node down.
+   * The eviction rate in nodes per second, from the first eviction until nodes came back. The first
+   * eviction doesn't count, since a token bucket allows it at once. Undefined if no fault took a
+   * node down.
    */
   get evictionRate(): number | undefined {
     if (this.targets.size === 0) return undefined;

@@ -5,7 +5,7 @@ import { afterLast } from "@flotilla/base";
 export const MAX_OUTPUT_LENGTH = 4096;
 const MAX_LINE_LENGTH = 300;
 
-/** A check has failed, and has printed something that may explain why. */
+/** Thrown when a check has failed, and has printed something that may explain why. */
 export class CheckError extends Error {
   override name = "CheckError";
   readonly output: string;

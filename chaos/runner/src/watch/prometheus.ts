@@ -41,7 +41,7 @@ export async function prometheusCaller<Data>(
   };
 }
 
-/** Prometheus writes infinity as "+Inf" and "-Inf". */
+/** Parses the value of a sample. Prometheus writes infinity as "+Inf" and "-Inf". */
 const parseValue = (text: string): number => Number(text.replace(/Inf$/, "Infinity"));
 
 export async function prometheusAttempt(

@@ -8,7 +8,7 @@ const MAX_TEXT_LENGTH = 200;
 
 export type Completion = Pick<ClientOperation, "type" | "value" | "error" | "node" | "term">;
 
-/** A client has printed an invalid completion. */
+/** Thrown when a client has printed an invalid completion. */
 export class ProtocolError extends Error {
   override name = "ProtocolError";
 }

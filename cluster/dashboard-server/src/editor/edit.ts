@@ -9,7 +9,7 @@ import { formatResource, resolveResourceType } from "./kinds.ts";
 /** Maximum attempts when concurrent status updates cause conflicts. */
 const ATTEMPTS = 5;
 
-/** The object was modified since the user began editing it. */
+/** Thrown when the object was modified since the user began editing it. */
 export class EditConflictError extends Error {
   override name = "EditConflictError";
   /** The fields that were modified concurrently. */

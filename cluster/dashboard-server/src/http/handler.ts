@@ -30,7 +30,7 @@ export type RouteHandler = (
   rest: string,
 ) => Promise<unknown>;
 
-/** The requested resource doesn't exist (404). */
+/** Thrown when the requested resource doesn't exist (404). */
 export class NotFoundError extends Error {
   override name = "NotFoundError";
 }

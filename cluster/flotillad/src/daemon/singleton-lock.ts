@@ -5,8 +5,8 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 const RETRY_MS = 50;
 
 /**
- * Name of the abstract Unix socket that serves as the cluster's singleton lock. Only one process
- * can bind it, and the kernel releases it when that process exits for any reason.
+ * Returns the name of the abstract Unix socket that serves as the cluster's singleton lock. Only
+ * one process can bind it, and the kernel releases it when that process exits for any reason.
  */
 export const singletonLockName = (stateDir: string): string => `flotillad ${stateDir}`;
 

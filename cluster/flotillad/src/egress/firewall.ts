@@ -89,7 +89,10 @@ const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
   ),
 ];
 
-/** Shell test for a command. In the scripts below, $iptables is either iptables or ip6tables. */
+/**
+ * Returns a shell test for whether a command exists. In the scripts below, $iptables is either
+ * iptables or ip6tables.
+ */
 const has = (binary: string): string => `command -v ${binary} >/dev/null`;
 /**
  * A shell test for whether iptables has a filter table. Querying a missing table with iptables

@@ -21,7 +21,7 @@ export const getMirrorAddress = (network: Network): string =>
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
 
-/** Paths of a node's containerd. */
+/** Returns the paths of a node's containerd. */
 export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">) => ({
   config: join(root, "etc/containerd/config.toml"),
   registries: join(root, "etc/containerd/certs.d"),

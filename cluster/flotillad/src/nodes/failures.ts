@@ -1,7 +1,10 @@
 import type { Clock } from "@flotilla/base";
 import type { ComponentStatus } from "./node-handle.ts";
 
-/** A component can't run, so the cluster will never become ready and waiting should stop. */
+/**
+ * Thrown when a component can't run, so the cluster will never become ready and waiting should
+ * stop.
+ */
 export class ComponentFailedError extends Error {
   override name = "ComponentFailedError";
 }

@@ -320,8 +320,8 @@ export class NodeHandle implements AgentNode {
   }
 
   /**
-   * Paths of a component's logs. If it runs in containers, the newest one's comes first. They can
-   * also be read while the node is dead.
+   * Returns the paths of a component's logs. If it runs in containers, the newest one's comes
+   * first. They can also be read while the node is dead.
    */
   logFiles(component: string): string[] {
     const service = nodeServices(this.context).find(({ name }) => name === component);

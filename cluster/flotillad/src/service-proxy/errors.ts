@@ -1,4 +1,4 @@
-/** A request can't be proxied. The message is shown to the user. */
+/** Thrown when a request can't be proxied. The message is shown to the user. */
 export class ProxyError extends Error {
   override name = "ProxyError";
   /** The HTTP status code. */

@@ -17,7 +17,7 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { decodeObject, editObjects, getKeyPath, listObjects } from "./objects.ts";
 import { markNotReady } from "./restored-keys.ts";
 
-/** Only a reboot could restore the snapshot. The message says why. */
+/** Thrown when only a reboot could restore the snapshot. The message says why. */
 export class NotInPlaceError extends UsageError {
   override name = "NotInPlaceError";
 }

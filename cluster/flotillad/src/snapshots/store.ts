@@ -61,7 +61,7 @@ export interface SnapshotPaths {
 
 export const SNAPSHOT_NAME = /^[a-zA-Z0-9][-._a-zA-Z0-9]{0,62}$/;
 
-/** A snapshot exists, but this flotillad can only remove it. */
+/** Thrown when a snapshot exists, but this flotillad can only remove it. */
 export class UnusableSnapshotError extends UsageError {
   override name = "UnusableSnapshotError";
   readonly snapshot: string;
@@ -72,7 +72,7 @@ export class UnusableSnapshotError extends UsageError {
   }
 }
 
-/** A snapshot isn't as it was saved. */
+/** Thrown when a snapshot has changed since it was saved. */
 class DamagedSnapshotError extends UnusableSnapshotError {
   override name = "DamagedSnapshotError";
 

@@ -35,8 +35,8 @@ const DISK_CHECK_MS = 5000;
 const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
 
 /**
- * A node is "unadopted" until this agent starts or stops it. Until then, a previous agent's
- * processes may be running on it, and they determine its state.
+ * The power state of a node. A node is "unadopted" until this agent starts or stops it. Until then,
+ * a previous agent's processes may be running on it, and they determine its state.
  *
  * The phase changes when an action begins, so that a boot in progress notices a power failure.
  */

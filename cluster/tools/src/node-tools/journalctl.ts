@@ -99,7 +99,7 @@ async function show(deps: NodeToolDeps, options: Options): Promise<void> {
   }
 }
 
-/** journalctl(1) for the logs of the kubelet and the container runtime. */
+/** Creates the journalctl(1) command for the logs of the kubelet and the container runtime. */
 export const journalctl = (deps: NodeToolDeps): Command =>
   new Command("journalctl")
     .description("Query the logs of the node's services.")

@@ -9,13 +9,13 @@ export const POWER_COMMANDS = {
   halt: { action: Action.SHUT_DOWN, summary: "Shut down and halt the node" },
 };
 
-/** reboot(8), poweroff(8) and halt(8). */
+/** Creates the reboot(8), poweroff(8) or halt(8) command. */
 export function powerCommand(deps: NodeToolDeps, name: keyof typeof POWER_COMMANDS): Command {
   const { action, summary } = POWER_COMMANDS[name];
   return new Command(name).description(`${summary}.`).action(() => deps.power(action));
 }
 
-/** shutdown(8), without scheduling. */
+/** Creates the shutdown(8) command. It can't schedule a shutdown for later. */
 export function shutdown(deps: NodeToolDeps): Command {
   return new Command("shutdown")
     .description("Shut down the node.")

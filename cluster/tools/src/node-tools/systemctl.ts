@@ -176,7 +176,10 @@ function unitCommands(
   };
 }
 
-/** systemctl(1) for the kubelet and the container runtime, which flotillad supervises. */
+/**
+ * Creates the systemctl(1) command for the kubelet and the container runtime, which flotillad
+ * supervises.
+ */
 export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => void): Command {
   const list = () => deps.services(Action.LIST, "");
   const program = new Command("systemctl")

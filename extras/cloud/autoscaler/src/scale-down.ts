@@ -13,7 +13,7 @@ import { findGroup, type Group, type View } from "./view.ts";
 const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
-/** Pods that terminate with their node and need no rescheduling. */
+/** Whether a pod terminates with its node and needs no rescheduling. */
 export const staysWithNode = (pod: Pod): boolean =>
   isPodTerminal(pod) || isMirrorPod(pod) || getControllerRef(pod)?.kind === "DaemonSet";
 

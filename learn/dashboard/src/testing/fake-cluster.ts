@@ -354,7 +354,7 @@ export class FakeCluster {
       });
     });
   }
-  /** Another scheduler or controller manager takes over when the lease expires. */
+  /** Simulates another scheduler or controller manager taking over when the lease expires. */
   private failOver(component: string, from: string): void {
     const entry = this.world.get<"leader">(`leader/${component}`);
     const next = this.world

@@ -27,7 +27,7 @@ const STEPS_MS = [
 ];
 const TICK_PX = 90;
 
-/** Round timestamps for the axis labels. */
+/** Returns round timestamps for the axis labels. */
 export function getTicks(view: View): number[] {
   const minStep = (view.spanMs / view.widthPx) * TICK_PX;
   const step = STEPS_MS.find((candidate) => candidate >= minStep) ?? STEPS_MS.at(-1)!;

@@ -21,7 +21,10 @@ export class DrillError extends Error {
   }
 }
 
-/** The command may harm the user's own objects. It goes ahead with the consent that it `needs`. */
+/**
+ * Thrown when a command may harm the user's own objects. It goes ahead with the consent that it
+ * `needs`.
+ */
 export class ConsentError extends DrillError {
   override name = "ConsentError";
   readonly needs: Consent;

@@ -36,6 +36,8 @@ export type DrillEntry = { atMs: number } & DrillEvent;
 export type Outcome = "solved" | "misdiagnosed" | "gave-up" | "timed-out";
 
 /**
+ * The state of an attempt at a drill.
+ *
  * broken ──(a check passes)──► repaired ──(the causes are named)──► finished
  *
  * Giving up and running out of time also finish an attempt.

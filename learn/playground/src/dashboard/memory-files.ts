@@ -2,7 +2,7 @@ import type { SegmentFiles } from "@flotilla/recording";
 import { compress, decompress } from "../scenario/packed.ts";
 
 type Stream = "frames" | "objects" | "events";
-/** A finished segment is compressed, to about a tenth of its size. */
+/** The contents of a segment. A finished segment is compressed, to about a tenth of its size. */
 type Contents = string | Uint8Array<ArrayBuffer>;
 /** Plain text, or gzip data in base64. */
 type SavedContents = string | { readonly gzip: string };

@@ -9,7 +9,9 @@ import type { FromWorker, ToWorker } from "@flotilla/recording";
 /** Replaces one of the dashboard's WebSockets. */
 export interface DashboardSocket {
   send(text: string): void;
-  /** "read" acknowledges that the dashboard has processed a message. */
+  /**
+   * Adds a listener for an event. "read" acknowledges that the dashboard has processed a message.
+   */
   on(event: "close" | "text" | "typed" | "read", listener: (text: string) => void): void;
 }
 

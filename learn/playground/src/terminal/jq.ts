@@ -22,7 +22,10 @@ const VALUE_COUNTS = new Map([
 const UNSUPPORTED = /^(--(slurpfile|rawfile|from-file|args|jsonargs)|-[a-zA-Z]*[fL][a-zA-Z]*)$/;
 const WITHOUT_INPUT = /^(--(null-input|help|version)|-[a-zA-Z]*[nhV][a-zA-Z]*)$/;
 
-/** `jq [OPTIONS] FILTER [FILE...]`. This program only reads the files. */
+/**
+ * Creates the program `jq [OPTIONS] FILTER [FILE...]`. It only reads the files, and leaves the
+ * filter to `run`.
+ */
 export const jqProgram = (run: RunJq): Program => ({
   names: ["jq"],
   async run(process) {

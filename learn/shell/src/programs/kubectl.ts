@@ -17,7 +17,7 @@ export interface KubectlDeps {
 /** The default kubeconfig path. The KUBECONFIG variable overrides it. */
 export const KUBECONFIG = "/root/.kube/config";
 
-/** kubectl as a shell command. */
+/** Creates the shell's kubectl command. */
 export function kubectlProgram({
   clock,
   random,

@@ -61,8 +61,8 @@ function hasForeignManagers(
 }
 
 /**
- * Multi-version `trackManagedFields`. If conversion fails, the write still succeeds, but
- * managedFields is cleared.
+ * Updates managedFields as `trackManagedFields` does, for a kind with several versions. If
+ * conversion fails, the write still succeeds, but managedFields is cleared.
  */
 export async function trackAcrossVersions(
   def: VersionedDefinition,
@@ -88,7 +88,7 @@ export async function trackAcrossVersions(
 }
 
 /**
- * Multi-version `applyServerSide`.
+ * Applies a configuration as `applyServerSide` does, for a kind with several versions.
  * @throws ApiError also if the object can't be converted
  */
 export async function applyAcrossVersions(

@@ -19,7 +19,7 @@ import {
   unsetNulls,
 } from "./typed.ts";
 
-/** No field is in more than one of the sets. */
+/** The fields in which two objects differ. No field is in more than one of the sets. */
 export interface Comparison {
   added: FieldSet;
   modified: FieldSet;

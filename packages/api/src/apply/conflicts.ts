@@ -47,7 +47,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
   });
 }
 
-/** Upstream sorts managers by this string. */
+/** Returns the string by which upstream sorts managers. */
 function getSortKey({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
   return JSON.stringify({
     manager,

@@ -100,7 +100,10 @@ export function inOrder(set: FieldSet): FieldSet {
   return sorted;
 }
 
-/** Numbers in item keys sort numerically, so that port 80 comes before port 443. */
+/**
+ * Returns the sort key of a path element. Numbers in item keys sort numerically, so that port 80
+ * comes before port 443.
+ */
 const sortKey = (element: string): string =>
   element.startsWith("k:")
     ? element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0"))

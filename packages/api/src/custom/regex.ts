@@ -22,7 +22,10 @@ export class RegexBudgetError extends Error {
   }
 }
 
-/** Go's regexp has the same message, but a much higher limit. */
+/**
+ * Thrown when a regular expression is too large. Go's regexp has the same message, but a much
+ * higher limit.
+ */
 export class RegexSizeError extends Error {
   override name = "RegexSizeError";
 

@@ -34,8 +34,8 @@ export interface YamlEvents {
 }
 
 /**
- * Kubernetes accepts any indentation inside brackets and quotes, where it has no meaning, but
- * js-yaml follows the specification:
+ * Parses YAML text into events. Kubernetes accepts any indentation inside brackets and quotes,
+ * where it has no meaning, but js-yaml follows the specification:
  *
  *   args: [
  *     "a"

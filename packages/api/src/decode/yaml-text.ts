@@ -67,6 +67,6 @@ function* duplicateMessages(source: string, duplicates: YamlTree["duplicates"]):
   }
 }
 
-/** Upstream's error message for duplicate keys. */
+/** Returns upstream's error message for duplicate keys. */
 export const duplicateKeysError = (duplicates: readonly string[]): string =>
   `yaml: unmarshal errors:\n${duplicates.map((line) => `  ${line}`).join("\n")}`;

@@ -105,7 +105,10 @@ export const internalItems = (items: unknown): object => ({
 const schemaIn = (value: unknown): object | null =>
   internalForm("apiextensions/v1.JSONSchemaProps", isObject(value) ? value : undefined);
 
-/** Internally, these fields of a pod's spec belong to its security context. */
+/**
+ * Returns a pod's security context in upstream's internal form. Internally, the other fields named
+ * here belong to the security context, too.
+ */
 function podSecurityContext({
   securityContext,
   hostNetwork,

@@ -54,7 +54,10 @@ function hunkText(hunk: readonly Range[], a: readonly string[], b: readonly stri
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** Lines count from 1. An empty range is named by the line before it. */
+/**
+ * Formats a range of lines for a hunk header. Lines count from 1. An empty range is named by the
+ * line before it.
+ */
 function position(start: number, end: number): string {
   const size = end - start;
   return size === 1 ? String(start + 1) : `${size === 0 ? start : start + 1},${size}`;

@@ -223,8 +223,8 @@ const IMMUTABLE_FIELDS = [
 ] as const;
 
 /**
- * Errors about immutable metadata. Fields that the client left out have been filled in before, so a
- * difference is a change.
+ * Reports changes to immutable metadata. Fields that the client left out have been filled in
+ * before, so a difference is a change.
  */
 export function validateMetaUpdate(obj: KubeObject, old: KubeObject, errors: FieldErrors): void {
   const { metadata } = obj;

@@ -32,8 +32,8 @@ interface Operation {
 }
 
 /**
- * A well-formed patch doesn't apply to the document. The message is the same as in upstream's
- * library.
+ * Thrown when a well-formed patch doesn't apply to the document. The message is the same as in
+ * upstream's library.
  */
 export class JsonPatchError extends Error {
   override name = "JsonPatchError";

@@ -140,7 +140,10 @@ function plainValue(value: unknown): unknown {
   return Object.fromEntries(members.map(([key, inner]) => [key, plainValue(inner)]));
 }
 
-/** Upstream patches what it would send to clients, where some unset members are null. */
+/**
+ * Returns a copy of an item as clients would see it. Upstream patches what it would send to
+ * clients, where some unset members are null.
+ */
 function asShown({ ref }: Field, item: unknown): unknown {
   if (!isObject(item) || ref === undefined) return item;
   const copy = cloneJson(item);

@@ -148,8 +148,8 @@ export function resourcesUsage(requests: ResourceList, limits: ResourceList): Re
 }
 
 /**
- * Devices requested as extended resources are already charged to the pod, so its claim only adds
- * the excess.
+ * Returns the quota usage of a ResourceClaim. Devices requested as extended resources are already
+ * charged to the pod, so its claim only adds the excess.
  */
 function deviceClaimUsage(
   claim: ResourceClaim,

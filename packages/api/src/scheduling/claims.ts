@@ -28,7 +28,9 @@ export interface PodClaims {
   waiting: PersistentVolumeClaim[];
 }
 
-/** A pod cannot run on any node yet because of its claims. The message is upstream's. */
+/**
+ * Thrown when a pod cannot run on any node yet because of its claims. The message is upstream's.
+ */
 export class UnusableClaimError extends Error {}
 
 /**

@@ -27,7 +27,10 @@ import {
   type StructType,
 } from "./schema.ts";
 
-/** The body can't be an object of this kind. The message begins with `json: cannot unmarshal …`. */
+/**
+ * Thrown when a body can't be an object of this kind. The message begins with
+ * `json: cannot unmarshal …`.
+ */
 export class DecodeError extends Error {
   override name = "DecodeError";
 }
@@ -238,7 +241,7 @@ class Walk implements ConformResult {
     }
   }
 
-  /** Go also reads bytes from a list of numbers. */
+  /** Converts a list of numbers to base64, because Go also reads bytes from such a list. */
   private bytes(type: StructType, values: readonly unknown[]): unknown {
     const bytes = values.map((value) => value ?? 0);
     const wrong = bytes.find(

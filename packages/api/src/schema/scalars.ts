@@ -7,7 +7,7 @@ import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import type { Scalar } from "./schema.ts";
 import { canonicalTime } from "./times.ts";
 
-/** The value can't be of this type. The message is the same as in Go's decoder. */
+/** Thrown when a value doesn't fit its scalar type. The message is the same as in Go's decoder. */
 export class ScalarError extends Error {}
 
 /**
@@ -46,7 +46,8 @@ const CHECKS: Record<Scalar, (value: unknown) => unknown> = {
 };
 
 /**
- * Upstream reads anything else as a union that is there but holds nothing, and writes that as null.
+ * Returns the value if it is an object or a list, and null otherwise. Upstream reads anything else
+ * as a union that is there but holds nothing, and writes that as null.
  */
 function schemaOrList(value: unknown): unknown {
   return typeof value === "object" ? value : null;

@@ -17,7 +17,7 @@ export class ShapeError extends Error {
   override name = "ShapeError";
 }
 
-/** Is called with the name and the path of a field that the shape doesn't have. */
+/** Called with the name and the path of a field that the shape doesn't have. */
 type OnUnknownField = (name: string, path: string) => void;
 
 /**

@@ -6,8 +6,8 @@ export class WireError extends Error {
 }
 
 /**
- * Node's Buffer turns bytes into text faster than the standard classes; other arrays don't have
- * these methods.
+ * A byte array that may be a Buffer. Node's Buffer turns bytes into text faster than the standard
+ * classes; other arrays don't have these methods.
  */
 type Bytes = Uint8Array & {
   utf8Slice?(from: number, to: number): string;

@@ -247,8 +247,8 @@ export class Estimator {
   }
 
   /**
-   * cel-go turns cel.bind into a loop without iterations, so it costs as much as an empty list in
-   * addition.
+   * Estimates a call of cel.bind. cel-go turns the call into a loop without iterations, so it costs
+   * as much as an empty list in addition.
    */
   private bind(node: Extract<Node, { kind: "bind" }>): Estimate {
     const { declared, type, size, entries, cost } = this.estimate(node.value);

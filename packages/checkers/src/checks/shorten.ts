@@ -161,7 +161,7 @@ function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
   );
 }
 
-/** The writes that the operation has made or may have made. */
+/** Returns the writes that the operation has made or may have made. */
 function listWrites({ input, output }: KvOperation): readonly KvStep[] {
   const isWrite = ({ kind }: KvStep) => kind !== "get";
   if (input.kind !== "txn") return isWrite(input) ? [input] : [];

@@ -30,7 +30,10 @@ export interface Guarantees {
   readonly singlePrimary?: boolean;
 }
 
-/** The history is valid only if `anomalies` and `unproven` are both empty. */
+/**
+ * The result of checking a workload's history. The history is valid only if `anomalies` and
+ * `unproven` are both empty.
+ */
 export interface WorkloadVerdict extends CheckResult {
   /** The number of writes with each outcome. */
   readonly writes: Record<Outcome, number>;

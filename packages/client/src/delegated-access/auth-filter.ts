@@ -30,9 +30,9 @@ export type AuthFilter = (
 ) => Promise<{ code: number; body: object } | undefined>;
 
 /**
- * Delegated authentication and authorization for a component's HTTP endpoints, such as /metrics, as
- * upstream: users authenticate with a client certificate or token, and the API server authorizes
- * them.
+ * Creates a filter that delegates authentication and authorization for a component's HTTP
+ * endpoints, such as /metrics, as upstream: users authenticate with a client certificate or token,
+ * and the API server authorizes them.
  */
 export function createAuthFilter(
   { clock, log }: { clock: Clock; log: Logger },

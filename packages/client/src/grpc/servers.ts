@@ -124,9 +124,9 @@ export class ServerPool {
 }
 
 /**
- * SNI cannot carry an IP address (RFC 6066), so we send a name that every API server's certificate
- * contains. The certificate is still checked against the dialled address, or against
- * tls-server-name if that is set.
+ * Returns the TLS options for a connection to an API server. SNI cannot carry an IP address (RFC
+ * 6066), so we send a name that every API server's certificate contains. The certificate is still
+ * checked against the dialled address, or against tls-server-name if that is set.
  */
 function tlsOptions(tls: TlsConfig, address: string): TlsOptions {
   const expected =

@@ -1,6 +1,6 @@
 /**
- * Upstream's leader election flags with its defaults (component-base config/options). Values are in
- * milliseconds.
+ * Returns upstream's leader election flags with its defaults (component-base config/options).
+ * Values are in milliseconds.
  */
 export function leaderElectionFlags<const Name extends string>(resourceName: Name) {
   return {

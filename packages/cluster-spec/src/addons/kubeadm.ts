@@ -19,8 +19,8 @@ export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
 export const FAILOVER_KEY = "Failover";
 
 /**
- * kubeadm's cluster configuration. Installers of network plugins and other addons read the pod and
- * Service CIDRs from it.
+ * Returns the ConfigMap with kubeadm's cluster configuration. Installers of network plugins and
+ * other addons read the pod and Service CIDRs from it.
  */
 export const kubeadmConfig = ({
   name,

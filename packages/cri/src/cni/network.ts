@@ -41,7 +41,10 @@ export interface PodNetwork {
   add(attachment: Attachment): Promise<PodConnection>;
   /** Like `add`, but resolves to the result of the last plugin. */
   attach(attachment: Attachment): Promise<CniResult>;
-  /** Idempotent, and succeeds if the network namespace no longer exists. */
+  /**
+   * Detaches a pod from the network. The call is idempotent, and succeeds if the network namespace
+   * no longer exists.
+   */
   remove(attachment: Attachment): Promise<void>;
 }
 

@@ -5,8 +5,8 @@ import type { Clock, Timer } from "@flotilla/base";
 const POLL_INTERVAL_MS = 100;
 
 /**
- * A "busy" container's output is polled. A "silent" one is left alone until inotify reports a
- * write.
+ * How a container's output is watched. A "busy" container's output is polled. A "silent" one is
+ * left alone until inotify reports a write.
  */
 type State = { kind: "busy"; timer: Timer } | { kind: "silent"; watcher: FSWatcher };
 

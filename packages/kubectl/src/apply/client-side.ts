@@ -107,6 +107,9 @@ function patchBetween(
   return threeWayPatch(findStruct(getSchemaName(kind)), last, modified, live);
 }
 
-/** Servers only support strategic merge patches for built-in kinds. */
+/**
+ * Returns the patch type for a kind. Servers only support strategic merge patches for built-in
+ * kinds.
+ */
 export const getPatchType = ({ kind }: Pick<ResourceInfo, "kind">) =>
   findStruct(getSchemaName(kind)) ? "strategic" : "merge";

@@ -173,7 +173,7 @@ async function pruneOne(
   report(found.object, "pruned");
 }
 
-/** Upstream logs this warning with klog. */
+/** Returns the header of a klog warning, because upstream logs with klog here. */
 function logHeader({ env: { clock } }: PruneCall): string {
   const now = new Date(clock.now()).toISOString();
   return `W${now.slice(5, 7)}${now.slice(8, 10)} ${now.slice(11, -1)}000       1`;

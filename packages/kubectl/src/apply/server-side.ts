@@ -18,7 +18,7 @@ are the ways you can resolve this warning:
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
 /**
- * Server-side apply.
+ * Applies an object with server-side apply.
  * @throws CommandError if fields conflict with other managers
  */
 export async function applyOnServer(

@@ -81,7 +81,10 @@ export const remove = command({
   },
 });
 
-/** A bulk delete ignores objects that were deleted concurrently. */
+/**
+ * Whether the command ignores objects that don't exist. A bulk delete ignores objects that were
+ * deleted concurrently.
+ */
 function ignoresMissing(call: DeleteCall): boolean {
   const { flags } = call;
   if (call.given("ignore-not-found")) return flags["ignore-not-found"];

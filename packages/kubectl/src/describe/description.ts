@@ -86,7 +86,7 @@ export const truncate = (text: string, maxLength: number): string =>
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** "Mon, 02 Jan 2006 15:04:05 +0000", the form of RFC 1123. */
+/** Formats a time as in RFC 1123, such as "Mon, 02 Jan 2006 15:04:05 +0000". */
 export function longTime(time: string | null | undefined): string {
   // Go's zero time is the beginning of the year 1
   const date = new Date(time ? Date.parse(time) : -62_135_596_800_000);

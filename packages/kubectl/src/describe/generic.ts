@@ -49,7 +49,10 @@ function members(out: Description, level: number, object: object, path: string):
 
 const ACRONYMS = ["API", "URL", "UID", "GUID"];
 
-/** "apiVersion" becomes "API Version", and "podIPs" becomes "Pod IPs". */
+/**
+ * Turns a field name into a title: "apiVersion" becomes "API Version", and "podIPs" becomes "Pod
+ * IPs".
+ */
 export function formatTitle(name: string): string {
   if (/[^\p{L}-]/u.test(name)) return name;
   const words: string[] = [];

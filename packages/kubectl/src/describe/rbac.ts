@@ -61,7 +61,10 @@ export function compactRules(rules: readonly PolicyRule[]): (SimpleRule & { reso
     .map((rule) => ({ ...rule, resource: shownResource(rule) }));
 }
 
-/** Upstream sorts the rules by the text of their Go structs, in which the verbs come first. */
+/**
+ * Returns a rule's sort key. Upstream sorts the rules by the text of their Go structs, in which the
+ * verbs come first.
+ */
 function getSortKey({ verbs, group, resource, names, url }: SimpleRule): string {
   const about =
     url === "" ? `APIGroups:[${group}],Resources:[${resource}]` : "APIGroups:[],Resources:[]";

@@ -69,7 +69,7 @@ export const list = (help: string, short?: string): Flag<readonly string[]> => (
   parse: (value, before = []) => [...before, ...(value === "" ? [] : value.split(","))],
 });
 
-/** Values that may contain commas. The flag may be repeated. */
+/** Defines a flag that may be repeated, and whose values may contain commas. */
 export const repeated = (help: string, short?: string): Flag<readonly string[]> => ({
   initial: [],
   help,

@@ -71,7 +71,7 @@ export function tablePrinter(
   });
 }
 
-/** Adjacent tables of the same kind share their headers and widths. */
+/** Groups adjacent tables of the same kind, which share their headers and widths. */
 function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
   const result: NonEmpty<KindTable>[] = [];
   for (const each of tables) {

@@ -55,7 +55,10 @@ function normalized(path: string): string {
   return parts.join("/") || ".";
 }
 
-/** Upstream tries to load a resource as a file and then as a directory, and reports both errors. */
+/**
+ * Returns the error for a resource that can't be loaded. Upstream tries to load a resource as a
+ * file and then as a directory, and reports both errors.
+ */
 function notLoaded(why: string, path: string, what: "file" | "nothing"): CommandError {
   const nothing = `not a valid directory: evalsymlink failure on '${path}' : lstat ${path}: no such file or directory`;
   const reason = what === "file" ? `'${path}': file is not directory` : nothing;

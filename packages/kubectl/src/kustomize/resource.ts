@@ -103,7 +103,10 @@ export class Resource {
     return metadata[which];
   }
 
-  /** "ConfigMap.v1.[noGrp]/one.[noNs]", as kustomize names objects in errors. */
+  /**
+   * The name that kustomize uses for the object in errors, such as
+   * "ConfigMap.v1.[noGrp]/one.[noNs]".
+   */
   get id(): string {
     const { name, namespace } = this.now;
     return idText({ ...this.object, metadata: { name, ...(namespace && { namespace }) } });

@@ -38,7 +38,7 @@ function rank(kind: string): number {
   return first >= 0 ? first - FIRST.length : LAST.indexOf(kind) + 1;
 }
 
-/** Empty groups and names sort last. */
+/** Returns a resource's sort key. Empty groups and names sort last. */
 const getSortKey = ({ group, version, kind, now }: Resource): string =>
   [
     `${group || "~G"}_${version || "~V"}_${kind || "~K"}`,

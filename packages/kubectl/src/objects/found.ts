@@ -24,7 +24,7 @@ export const getResourcePath = (
 export const getApiVersion = ({ group, version }: Kind): string =>
   group === "" ? version : `${group}/${version}`;
 
-/** "apps/v1, Resource=deployments" */
+/** Formats a kind for messages, such as "apps/v1, Resource=deployments". */
 const listName = (kind: Kind): string => `${getApiVersion(kind)}, Resource=${kind.resource}`;
 
 export interface ReadOptions {

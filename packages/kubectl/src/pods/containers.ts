@@ -12,7 +12,7 @@ export const hasSeveral = ({ spec }: Pod): boolean =>
   spec.containers.length > 1 ||
   Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
 
-/** "web, debugger (ephem), setup (init)" */
+/** Lists the names of a pod's containers, such as "web, debugger (ephem), setup (init)". */
 const formatContainerNames = ({ spec }: Pod): string =>
   [
     ...listNames(spec?.containers),

@@ -67,7 +67,7 @@ export async function findPods(
   return pods.sort(byPreference);
 }
 
-/** Pods that are ready come first, and among them the oldest. */
+/** Compares pods by preference. Pods that are ready come first, and among them the oldest. */
 function byPreference(a: Stored<Pod>, b: Stored<Pod>): number {
   const rank = (pod: Pod) =>
     Number(!pod.spec?.nodeName) * 4 +
@@ -79,7 +79,7 @@ function byPreference(a: Stored<Pod>, b: Stored<Pod>): number {
   );
 }
 
-/** The errors of `kubectl logs` also name the namespace. */
+/** Adds the namespace to a NotFound error, as `kubectl logs` does. */
 export const inNamespace = (error: unknown, namespace: string): unknown =>
   isNotFound(error)
     ? new CommandError(

@@ -28,7 +28,7 @@ export function toGoNumber(
     : undefined;
 }
 
-/** "map[string]interface {}" */
+/** Returns the name of a value's Go type, such as "map[string]interface {}". */
 export function getGoType(value: unknown): string {
   if (value === null || value === undefined) return "interface {}";
   if (Array.isArray(value)) return "[]interface {}";
@@ -38,7 +38,10 @@ export function getGoType(value: unknown): string {
   );
 }
 
-/** Go template truthiness: everything except false, 0, nil and empty values. */
+/**
+ * Whether a Go template treats the value as true. Everything is true except false, 0, nil and empty
+ * values.
+ */
 export function isTrue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0;
   const number = toGoNumber(value);

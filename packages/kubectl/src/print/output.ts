@@ -108,7 +108,7 @@ function documents(print: Print): Print {
 export const getItems = (object: object): KubeObject[] =>
   "items" in object && Array.isArray(object.items) ? object.items : [object as KubeObject];
 
-/** "deployment.apps/web" */
+/** Formats an object's kind and name, such as "deployment.apps/web". */
 export function formatObjectName({ apiVersion = "", kind = "", metadata }: KubeObject): string {
   const group = getApiGroup(apiVersion);
   return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}/${metadata?.name || "<unknown>"}`;

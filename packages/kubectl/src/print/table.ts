@@ -96,7 +96,7 @@ function cellText(cell: unknown): string {
 export const escapeTerminal = (text: string): string =>
   text.replaceAll("\x1b", "^[").replaceAll("\r", "\\r");
 
-/** "a=b,c=d", or "<none>" without labels. */
+/** Formats labels as "a=b,c=d", or as "<none>" if there are none. */
 export function labelsText(labels: Readonly<Record<string, string>> | undefined): string {
   const pairs = Object.entries(labels ?? {}).map(([key, value]) => `${key}=${value}`);
   return pairs.length === 0 ? "<none>" : pairs.sort().join(",");

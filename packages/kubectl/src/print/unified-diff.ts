@@ -48,8 +48,8 @@ const formatHunk = ({
   `@@ -${formatRange(oldStart, oldLines)} +${formatRange(newStart, newLines)} @@\n${lines.join("\n")}\n`;
 
 /**
- * GNU diff omits a count of 1, unlike the library's `formatPatch`. An empty range is named by the
- * line before it.
+ * Formats a range of lines for a hunk header. GNU diff omits a count of 1, unlike the library's
+ * `formatPatch`. An empty range is named by the line before it.
  */
 const formatRange = (start: number, count: number): string =>
   count === 1 ? `${start}` : `${count === 0 ? start - 1 : start},${count}`;

@@ -73,7 +73,10 @@ function scalar(value: unknown, indent: number, column: number): string {
   return needsQuotes(value) ? singleQuoted(value, indent, column) : folded(value, indent, column);
 }
 
-/** Go writes numbers from 1e21 on, and small ones, with an exponent of two digits. */
+/**
+ * Formats a number as Go does. Go writes numbers from 1e21 on, and small ones, with an exponent of
+ * two digits.
+ */
 function numberText(value: number): string {
   const text = String(value);
   return text.replace(/e([+-])(\d)$/, "e$10$2");

@@ -18,7 +18,7 @@ export async function discover(server: Server): Promise<Kind[]> {
   return (await Promise.all([read("/api"), read("/apis")])).flat();
 }
 
-/** "deployments.apps", or "pods" in the core group. */
+/** Formats a resource with its group, such as "deployments.apps", or "pods" in the core group. */
 export const groupResource = ({
   resource,
   group,

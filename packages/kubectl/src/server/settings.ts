@@ -9,7 +9,7 @@ export interface Identity {
   readonly "as-user-extra": readonly string[];
 }
 
-/** A header with several values is sent several times. */
+/** HTTP headers by name. A header with several values is sent several times. */
 export type Headers = Record<string, string | string[]>;
 
 /** Returns the authentication and impersonation headers. */

@@ -24,7 +24,10 @@ export interface CachedAttributes {
   cacheMs: number;
 }
 
-/** The kernel counts one reference to the inode for each entry, and returns them with `forget`. */
+/**
+ * An inode with its attributes, as a lookup returns it. The kernel counts one reference to the
+ * inode for each entry, and returns them with `forget`.
+ */
 export interface Entry extends CachedAttributes {
   inode: number;
 }
@@ -295,8 +298,8 @@ export type RequestOf<Name extends Method> = ReturnType<(typeof OPERATIONS)[Name
 export type ResultOf<Name extends Method> = Parameters<(typeof OPERATIONS)[Name]["reply"]>[1];
 
 /**
- * A method fails by throwing an error with an `errno`, as the functions of node:fs do. Other
- * requests are served while a promise is pending.
+ * The handlers of a FUSE file system, one for each method. A method fails by throwing an error with
+ * an `errno`, as the functions of node:fs do. Other requests are served while a promise is pending.
  */
 export type FileSystem = {
   [Name in Method]: (request: RequestOf<Name>) => ResultOf<Name> | Promise<ResultOf<Name>>;

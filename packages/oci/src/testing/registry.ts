@@ -24,7 +24,7 @@ export interface TestRegistry {
 
 const TOKEN = "the-token";
 
-/** Docker rejects a manifest without these headers. */
+/** Returns the headers of a manifest response. Docker rejects a manifest without them. */
 function manifestHeaders(manifest: string): Record<string, string> {
   const type =
     /"mediaType": ?"([^"]+)"/.exec(manifest)?.[1] ?? "application/vnd.oci.image.manifest.v1+json";

@@ -1,7 +1,7 @@
 import type { Entry, NodeId } from "../message.ts";
 import type { RawNode } from "../raw-node.ts";
 
-/** A property of Raft is violated (paper, figure 3, or dissertation §6.4). */
+/** Thrown when a property of Raft is violated (paper, figure 3, or dissertation §6.4). */
 export class ViolationError extends Error {
   override name = "ViolationError";
 }
@@ -34,8 +34,8 @@ export class Checker {
   acknowledged = 0;
 
   /**
-   * Must be called after every step.
-   * @throws Violation
+   * Checks the members' state against the properties of Raft. Must be called after every step.
+   * @throws ViolationError
    */
   observe(members: readonly Observed[]): void {
     for (const m of members) {

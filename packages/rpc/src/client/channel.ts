@@ -236,7 +236,10 @@ export class Channel {
     return stream;
   }
 
-  /** Callers use few different timeouts, so heads are cached, and with them their encoding. */
+  /**
+   * Returns the head of a call. Callers use few different timeouts, so heads are cached, and with
+   * them their encoding.
+   */
   private buildHead(path: string, options: CallOptions): CallHead {
     const { timeoutMs, authorization = "", userAgent = this.options.userAgent } = options;
     const timeout =

@@ -73,7 +73,7 @@ export interface OpenStream {
   resume(): void;
 }
 
-/** The peer has not processed the request, so it is safe to retry. */
+/** Thrown when the peer has not processed a request, so it is safe to retry. */
 export class UnsentError extends Error {
   override name = "UnsentError";
 

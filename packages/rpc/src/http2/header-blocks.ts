@@ -28,7 +28,8 @@ export class HeaderBlocks {
   }
 
   /**
-   * Must be called for every frame before it is processed.
+   * Checks that a frame is allowed at this point. Must be called for every frame before it is
+   * processed.
    * @throws ConnectionError if the frame interrupts a header block
    */
   check(type: number, stream: number): void {

@@ -1,7 +1,10 @@
 import { HpackReader, throwMalformed } from "./hpack-reader.ts";
 import { type Entry, FIRST_DYNAMIC, STATIC_TABLE } from "./static-table.ts";
 
-/** Header names are in lower case. The values of a repeated header are joined by commas. */
+/**
+ * Decoded headers. Their names are in lower case. The values of a repeated header are joined by
+ * commas.
+ */
 export type Headers = Readonly<Record<string, string>>;
 
 export interface DecoderLimits {

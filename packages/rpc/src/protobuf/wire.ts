@@ -11,7 +11,10 @@ export { BinaryReader };
 /** The limit of protobuf's C++ and Java implementations. */
 const MAX_DEPTH = 100;
 
-/** `depth` counts the messages that are being decoded. */
+/**
+ * A reader that tracks how deeply messages are nested. `depth` counts the messages that are being
+ * decoded.
+ */
 type NestedReader = BinaryReader & { depth: number };
 
 /**

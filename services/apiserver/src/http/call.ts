@@ -30,8 +30,8 @@ export function createHttpCall(
 }
 
 /**
- * This is a class because V8 keeps an object literal with getters as a hash table, and every step
- * of a request reads its call.
+ * A call that arrived over HTTP. This is a class because V8 keeps an object literal with getters as
+ * a hash table, and every step of a request reads its call.
  */
 class HttpCall implements Call {
   readonly info: RequestInfo;

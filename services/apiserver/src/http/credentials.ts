@@ -37,8 +37,8 @@ export function getCertificateCredentials(socket: TLSSocket): CertificateCredent
 }
 
 /**
- * If front proxies are configured, TLS accepts the CAs of users and of proxies. This determines
- * which of them signed the new connection's certificate.
+ * Records whether the CA for users or the CA for front proxies signed a new connection's
+ * certificate. If front proxies are configured, TLS accepts both CAs.
  */
 export function identify(
   socket: TLSSocket,

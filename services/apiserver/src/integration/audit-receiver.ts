@@ -28,7 +28,10 @@ export class AuditReceiver {
     return join(this.dir, "audit-webhook.conf");
   }
 
-  /** Must be called before the API server starts, since its kubeconfig needs this server's port. */
+  /**
+   * Starts the receiver's server. Must be called before the API server starts, since its kubeconfig
+   * needs this server's port.
+   */
   async start(): Promise<void> {
     this.server = createServer(
       { requestCert: true, rejectUnauthorized: true },

@@ -70,7 +70,7 @@ export const forbidden = (def: Named, name: string, why: string): ApiError =>
     details(def, name),
   );
 
-/** Upstream's client error for a name that isn't a valid path segment. */
+/** Returns upstream's client error for a name that isn't a valid path segment. */
 export const invalidName = (name: string, problems: readonly string[]): string =>
   `invalid resource name ${JSON.stringify(name)}: [${problems.join(" ")}]`;
 

@@ -61,8 +61,8 @@ export function entryReply(
 }
 
 /**
- * This is a class because V8 keeps an object literal with a getter as a hash table, which is slow
- * to create and to read.
+ * A reply with a stored object. This is a class because V8 keeps an object literal with a getter as
+ * a hash table, which is slow to create and to read.
  */
 class EntryReply {
   readonly type = "object";

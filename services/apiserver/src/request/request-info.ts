@@ -38,7 +38,10 @@ const VERBS: Record<string, string> = {
  */
 const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 
-/** Paths such as `/api/v1/…` and `/apis/GROUP/VERSION/…` refer to resources. All others don't. */
+/**
+ * Determines what a request asks for from its method, path and query. Paths such as `/api/v1/…` and
+ * `/apis/GROUP/VERSION/…` refer to resources. All others don't.
+ */
 export function parseRequestInfo(
   method: string,
   path: string,

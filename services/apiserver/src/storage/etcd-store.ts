@@ -259,8 +259,9 @@ export class EtcdStore {
   }
 
   /**
-   * The listener must end its watch: with an error that makes clients relist if etcd was restored
-   * from a snapshot, and without one if the member has lost its leader, so that it would be stale.
+   * Registers a listener for interruptions of watches, and returns a function that removes it. The
+   * listener must end its watch: with an error that makes clients relist if etcd was restored from
+   * a snapshot, and without one if the member has lost its leader, so that it would be stale.
    * @throws ApiError if either has happened already
    */
   onInterrupted(listener: (error?: ApiError) => void): () => void {

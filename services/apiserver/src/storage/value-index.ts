@@ -37,7 +37,10 @@ export class ValueIndexes {
     this.entries = entries;
   }
 
-  /** Must be called after each change of an entry. */
+  /**
+   * Updates the indexes for a key, or marks the key for a later update. Must be called after each
+   * change of an entry.
+   */
   changed(key: string): void {
     for (const [name, index] of this.indexes) {
       if (this.entries.has(key)) {

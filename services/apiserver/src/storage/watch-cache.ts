@@ -82,7 +82,7 @@ export class WatchCache {
     return this.listeners.size;
   }
 
-  /** The history may lack changes up to this revision. */
+  /** The revision up to which the history may lack changes. */
   get forgottenRevision(): number {
     return this.forgotten;
   }

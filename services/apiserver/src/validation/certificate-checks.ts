@@ -9,7 +9,10 @@ import type {
   UpdateStrategy,
 } from "@flotilla/api";
 
-/** These functions need node:crypto, so the API server in a browser runs without them. */
+/**
+ * The cryptographic functions that validation uses. They need node:crypto, so the API server in a
+ * browser runs without them.
+ */
 export interface Cryptography {
   /**
    * Parses a certificate signing request.

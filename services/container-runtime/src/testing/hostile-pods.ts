@@ -55,7 +55,9 @@ const env = (variables: Record<string, string>) =>
 const annotated = (path: string) => ({
   annotations: { "flotilla.dev/checked-paths": JSON.stringify([path]) },
 });
-/** Variables that make a process run other binaries, load libraries or read files. */
+/**
+ * Sets environment variables that make a process run other binaries, load libraries or read files.
+ */
 const hostileEnv = (program: string) =>
   env({
     LD_PRELOAD: program,

@@ -4,8 +4,8 @@ import type { ParsedCsr } from "@flotilla/pki";
 import { CLIENT_SIGNER, SIGNER_RULES } from "./signer-rules.ts";
 
 /**
- * A CSR is approved with this message if its requester may create this subresource of
- * certificatesigningrequests.
+ * A permission that gets a CSR approved. A CSR is approved with this message if its requester may
+ * create this subresource of certificatesigningrequests.
  */
 export interface Permission {
   subresource: string;

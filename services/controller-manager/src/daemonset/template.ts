@@ -13,7 +13,7 @@ const GENERATION_LABEL = "pod-template-generation";
 const GENERATION_ANNOTATION = "deprecated.daemonset.template.generation";
 const PREFIX = "node.kubernetes.io/";
 
-/** Tolerations with which a daemon pod keeps running on a node that has problems. */
+/** Returns the tolerations with which a daemon pod keeps running on a node that has problems. */
 function daemonTolerations(hostNetwork: boolean) {
   const exists = (key: string, effect: string) => ({
     key: PREFIX + key,

@@ -40,7 +40,10 @@ export class OwnerClassifier {
     this.deps = deps;
   }
 
-  /** Must be called when a watch has reported the deletion of an owner. */
+  /**
+   * Remembers that an owner is deleted. Must be called when a watch has reported the deletion of an
+   * owner.
+   */
   wasDeleted({ uid, namespace = "" }: Item): void {
     this.deleted.add(`${uid} ${namespace}`);
     if (this.deleted.size > MAX_DELETED) deleteOldest(this.deleted);

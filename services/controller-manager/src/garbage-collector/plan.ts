@@ -9,8 +9,8 @@ import {
 } from "./graph.ts";
 
 /**
- * A "solid" owner exists or may exist, an "absent" one certainly doesn't, and a "waiting" one is
- * deleted after its dependents (foreground deletion).
+ * The state of an object's owner. A "solid" owner exists or may exist, an "absent" one certainly
+ * doesn't, and a "waiting" one is deleted after its dependents (foreground deletion).
  */
 export type OwnerState = "solid" | "absent" | "waiting";
 

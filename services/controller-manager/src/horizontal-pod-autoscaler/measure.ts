@@ -263,8 +263,8 @@ async function podsMetric(
 type MetricTarget = NonNullable<MetricSpec["object"]>["target"];
 
 /**
- * The target of an object's metric may have both values, and its type chooses one. Returns
- * undefined if that one is missing.
+ * Returns the target of an object's metric with only the value that its type chooses, since a
+ * target may have both. Returns undefined if that value is missing.
  */
 function targetByType({ type, value, averageValue }: MetricTarget): MetricTarget | undefined {
   if (type === "Value" && value !== undefined) return { type, value };

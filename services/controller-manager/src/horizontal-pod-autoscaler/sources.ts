@@ -41,7 +41,7 @@ export class AutoscalerSources {
     return [this.autoscalers, this.pods, this.scales.informer];
   }
 
-  /** Must be called when an autoscaler has been deleted. */
+  /** Forgets an autoscaler's selector. Must be called when an autoscaler has been deleted. */
   forget(key: string): void {
     this.selectors.delete(key);
   }

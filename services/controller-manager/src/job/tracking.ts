@@ -10,8 +10,8 @@ export type JobStatus = NonNullable<Job["status"]>;
 const MAX_UNCOUNTED = 500;
 
 /**
- * A finished pod is counted in three steps, so that it is counted exactly once even after a crash
- * between them:
+ * The result of counting a Job's finished pods. A finished pod is counted in three steps, so that
+ * it is counted exactly once even after a crash between them:
  * 1. Its uid is added to status.uncountedTerminatedPods.
  * 2. Its finalizer is removed.
  * 3. Its uid is removed from the list, and status.succeeded or status.failed is incremented.

@@ -28,7 +28,7 @@ export class PodReadinessMarker {
     await Promise.all(due.map((pod) => this.markOne(node, pod)));
   }
 
-  /** Must be called when the node is responsive again. */
+  /** Forgets that a node's pods were marked. Must be called when the node is responsive again. */
   forget(node: string): void {
     this.marked.delete(node);
   }

@@ -41,7 +41,9 @@ export class Charges {
     return nowMs - sinceMs >= MAX_WAIT_MS ? 0 : chargedMs + PROPAGATION_MS - nowMs;
   }
 
-  /** Must be called when a quota's objects were counted. */
+  /**
+   * Forgets how long a quota has been waiting. Must be called when a quota's objects were counted.
+   */
   counted(key: string): void {
     this.waitingMs.delete(key);
   }

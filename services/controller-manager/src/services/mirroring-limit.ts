@@ -44,7 +44,8 @@ const portsKey = ({ ports = [] }: Subset): string =>
   );
 
 /**
- * The addresses are sorted, so that the same ones are mirrored in whatever order they are written.
+ * Returns the first `count` addresses in sorted order, so that the same ones are mirrored in
+ * whatever order they are written.
  */
 const first = <T extends { ip: string }>(addresses: T[], count: number): T[] =>
   addresses.toSorted((a, b) => Number(a.ip > b.ip) - Number(a.ip < b.ip)).slice(0, count);

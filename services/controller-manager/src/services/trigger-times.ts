@@ -35,8 +35,8 @@ export class TriggerTimeTracker {
   }
 
   /**
-   * Must be called after the endpoints have been written. If the write fails, the next attempt
-   * still reports the same change.
+   * Records the change times of a Service and its pods. Must be called after the endpoints have
+   * been written. If the write fails, the next attempt still reports the same change.
    */
   written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
     this.records.set(key, collectTimes(service, pods));

@@ -70,8 +70,8 @@ export class PodControl {
   }
 
   /**
-   * Must be called when the owner is gone. A new one with the same name must not wait for the old
-   * one's pods.
+   * Forgets an owner's expectations. Must be called when the owner is gone. A new one with the same
+   * name must not wait for the old one's pods.
    */
   forget(key: string): void {
     this.expectations.forget(key);

@@ -167,8 +167,9 @@ const isStarted = (replica: Replica, id: number) =>
   replica.stateMachine.members.get(id)?.name !== "";
 
 /**
- * etcd's strict reconfiguration check. A new voter raises the quorum before it starts, so the
- * started members must form that quorum without it, and all of them must be active.
+ * Checks that a member may be added, as etcd's strict reconfiguration check does. A new voter
+ * raises the quorum before it starts, so the started members must form that quorum without it, and
+ * all of them must be active.
  * @throws RpcError
  */
 function checkCanAdd(replica: Replica, voter: boolean): void {

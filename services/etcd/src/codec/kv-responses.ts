@@ -62,7 +62,10 @@ export function writeDelete(w: Writer, deleted: number, prev: readonly Version[]
   }
 }
 
-/** The header of each response inside a transaction contains only the revision. */
+/**
+ * Encodes the result of a transaction. The header of each response inside a transaction contains
+ * only the revision.
+ */
 export function writeTxn(w: Writer, t: TxnResult): void {
   w.bool(0x10, t.succeeded);
   for (const response of t.responses) w.message(0x1a, () => writeOp(w, response, t.revision));

@@ -58,7 +58,7 @@ export class LeaseExpiry {
     this.checkedMs = nowMs;
   }
 
-  /** Has to be called more often than twice a second. */
+  /** Proposes the revocation of expired leases. Must be called more often than twice a second. */
   check(nowMs: number): void {
     const passedMs = nowMs - this.checkedMs;
     if (passedMs < EXPIRY_EVERY_MS) return;

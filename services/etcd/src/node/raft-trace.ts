@@ -88,7 +88,10 @@ export class RaftTrace {
     if (this.node.role === "pre-candidate") this.record("early");
   }
 
-  /** Must be called for each message that is handed to the transport. */
+  /**
+   * Records a sent message, if the trace wants it. Must be called for each message that is handed
+   * to the transport.
+   */
   sent(m: Message): void {
     this.observe();
     if (this.isWanted(m)) this.record("sent", describe(m, m.to));
@@ -127,8 +130,8 @@ export class RaftTrace {
   }
 
   /**
-   * Must be called before the state changes. Until then, it is the state after the last contact,
-   * which has reset the election timer.
+   * Records the last contact, if one is pending. Must be called before the state changes. Until
+   * then, it is the state after the last contact, which has reset the election timer.
    */
   private recordContact(): void {
     if (this.contactMs > 0) this.record("contact", { atMs: this.contactMs, elapsedMs: 0 });

@@ -54,7 +54,10 @@ export class RemovalTracker {
     }
   }
 
-  /** Must be called when the leader has changed. */
+  /**
+   * Exits a removed member once another member leads, or a majority knows of the removal. Must be
+   * called when the leader has changed.
+   */
   check(): void {
     if (this.state !== "removed") return;
     const { leader, conf } = this.node;

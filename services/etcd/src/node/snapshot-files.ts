@@ -15,7 +15,7 @@ const KEPT = 2;
 const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
 const TEMP_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
 
-/** A snapshot is corrupt. The message names the file and explains how to recover. */
+/** Thrown when a snapshot is corrupt. The message names the file and explains how to recover. */
 export class CorruptSnapshotError extends Error {
   override name = "CorruptSnapshotError";
 

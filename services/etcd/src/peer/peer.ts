@@ -49,8 +49,8 @@ export const PEER_PATH = "/flotilla.raft.v1.Peer";
 export interface PeerEvents {
   up(): void;
   /**
-   * The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's
-   * process has exited.
+   * Called when the connection was lost or could not be established. `refused` means ECONNREFUSED:
+   * the peer's process has exited.
    */
   down(refused: boolean): void;
   /** Called when the peer reports that this member has been removed from the cluster. */

@@ -5,8 +5,8 @@ import type { Member } from "../members.ts";
 export interface PeersEvents {
   up(id: NodeId): void;
   /**
-   * The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's
-   * process has exited.
+   * Called when the connection to a peer was lost or could not be established. `refused` means
+   * ECONNREFUSED: the peer's process has exited.
    */
   down(id: NodeId, refused: boolean): void;
   /**

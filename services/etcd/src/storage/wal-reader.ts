@@ -14,7 +14,10 @@ import {
   type WalOptions,
 } from "./wal.ts";
 
-/** The WAL is corrupt. The message names the file and the offset, and explains how to recover. */
+/**
+ * Thrown when the WAL is corrupt. The message names the file and the offset, and explains how to
+ * recover.
+ */
 export class CorruptLogError extends Error {
   override name = "CorruptLogError";
 

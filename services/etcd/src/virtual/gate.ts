@@ -6,9 +6,9 @@ type State =
   | { readonly kind: "ended" };
 
 /**
- * Every event of a simulated process goes through its gate: timers, messages and disk completions.
- * So a process that has exited never runs again, and a paused one handles everything later, as
- * after SIGSTOP and SIGCONT.
+ * Controls when the code of a simulated process runs. Every event of a simulated process goes
+ * through its gate: timers, messages and disk completions. So a process that has exited never runs
+ * again, and a paused one handles everything later, as after SIGSTOP and SIGCONT.
  */
 export class Gate {
   private state: State = { kind: "running" };

@@ -218,7 +218,10 @@ export class SimMember {
     this.disk.broken = false;
   }
 
-  /** The node fails and returns with an empty disk. The member can't rejoin the cluster. */
+  /**
+   * Simulates a node that fails and returns with an empty disk. The member can't rejoin the
+   * cluster.
+   */
   loseDisk(): void {
     this.stop("its disk is lost", { losesPower: true });
     this.disk.wipe();

@@ -61,7 +61,10 @@ const PROTOCOLS: Record<string, Protocol> = {
   GRPCS: "h2",
 };
 
-/** Annotations that redirect all requests, with their default codes. */
+/**
+ * Creates the reader of an annotation that redirects all requests. `code` is the default status
+ * code.
+ */
 const redirect =
   (code: number): Reader =>
   (settings, location) => {

@@ -35,8 +35,8 @@ export function runTimeMs(pod: Pod, container: string): number {
 }
 
 /**
- * Containers without processes. They exit as soon as they get SIGTERM, and the commands of probes
- * and hooks succeed.
+ * Creates a backend whose containers have no processes. They exit as soon as they get SIGTERM, and
+ * the commands of probes and hooks succeed.
  */
 export const hollowContainers = (
   time: RuntimeTime,

@@ -115,7 +115,10 @@ export async function syncPod(
   return { kind: "wait", delayMs: nextDelayMs(deps, pod, state, now) };
 }
 
-/** Images that need no credentials can still be pulled, so this doesn't stop the pod. */
+/**
+ * Warns about image pull secrets that weren't found. This doesn't stop the pod, because images that
+ * need no credentials can still be pulled.
+ */
 function warnOfMissingSecrets(
   deps: Pick<WorkerDeps, "events">,
   pod: Pod,

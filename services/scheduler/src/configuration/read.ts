@@ -9,7 +9,7 @@ export interface Configuration {
   profiles: Profile[];
 }
 
-/** The only profile of a scheduler that runs without a configuration file. */
+/** Returns the only profile of a scheduler that runs without a configuration file. */
 export const plainProfile = (schedulerName: string, plugins: WeightedPlugins): Profile => ({
   schedulerName,
   plugins,

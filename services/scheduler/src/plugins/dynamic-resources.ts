@@ -51,7 +51,9 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
         })),
   );
 
-/** A claim keeps its pod from running on any node yet. The message has upstream's text. */
+/**
+ * Thrown when a claim keeps its pod from running on any node yet. The message has upstream's text.
+ */
 class UnusableClaimError extends Error {}
 
 /**

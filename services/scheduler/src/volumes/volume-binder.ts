@@ -69,8 +69,8 @@ export class VolumeBinder extends VolumeCatalog {
   }
 
   /**
-   * Must be called after a claim or volume has changed, so that commits in progress check their
-   * claims again.
+   * Wakes the commits that are waiting. Must be called after a claim or volume has changed, so that
+   * commits in progress check their claims again.
    */
   changed(): void {
     const waiting = this.waiting;

@@ -64,7 +64,10 @@ const correlation: JsonSchema = withDescription(
     default: "0",
   },
 );
-/** Chaos Mesh ignores the case of units, so "1Mbps" is a megabyte per second, as for tc. */
+/**
+ * Returns a pattern that matches a unit in any case. Chaos Mesh ignores the case of units, so
+ * "1Mbps" is a megabyte per second, as for tc.
+ */
 const anyCase = (unit: string): string =>
   [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
 const rate: JsonSchema = withDescription(

@@ -16,7 +16,7 @@ export interface ShapeSpec {
   around?: string;
 }
 
-/** A shape's members are numbered from 0 to `count - 1`. */
+/** Defines the shape of a partition. Its members are numbered from 0 to `count - 1`. */
 interface Definition {
   membersMin: number;
   /** How many of the first members are cut off from a majority. */

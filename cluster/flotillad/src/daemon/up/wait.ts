@@ -21,7 +21,7 @@ export interface Startup {
   signal: AbortSignal;
 }
 
-/** The cluster was stopped or removed during startup. */
+/** Thrown when the cluster is stopped or removed during startup. */
 export class StartupAbortedError extends Error {
   constructor() {
     super("startup was aborted, because the cluster is being stopped or removed");

@@ -135,7 +135,10 @@ class Unpacker {
     if (zone !== "unknown") setAttributes(full, header);
   }
 
-  /** Directories get their attributes last, because adding entries changes their times. */
+  /**
+   * Sets the attributes of the directories, and returns the result. Directories come last, because
+   * adding entries changes their times.
+   */
   finish(): UnpackResult {
     for (const [path, header] of [...this.directories].reverse()) {
       if (getZone(path) !== "parent") setAttributes(this.locate(path), header);

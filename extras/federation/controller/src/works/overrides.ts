@@ -6,7 +6,7 @@ import { overrideImage } from "./image.ts";
 
 type Container = { name: string; image?: string; command?: string[]; args?: string[] };
 
-/** An override is not allowed, or doesn't fit the object. Retrying doesn't help. */
+/** Thrown when an override is not allowed, or doesn't fit the object. Retrying doesn't help. */
 export class OverrideError extends Error {
   override name = "OverrideError";
 }

@@ -32,7 +32,7 @@ export interface Outcome {
   archives: { node: string; path: string }[];
 }
 
-/** A script of a drill has failed. */
+/** Thrown when a script of a drill has failed. */
 export class ScriptError extends Error {
   override name = "ScriptError";
 }

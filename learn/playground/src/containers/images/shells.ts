@@ -1,6 +1,6 @@
 import type { Image } from "../image.ts";
 
-/** Images without a server. Their shell exits immediately unless stdin is kept open. */
+/** Defines an image without a server. Its shell exits immediately unless stdin is kept open. */
 const shell = (names: readonly string[], sizeMb: number, tags: RegExp): Image => ({
   names,
   sizeMb,

@@ -58,8 +58,8 @@ const EMAIL = new RegExp(
   `^(?:${ADDRESS}|${NAME}<${ADDRESS}>|(?![ \\t]*:)${NAME}:${ADDRESS}[ \\t]*;)${COMMENTS}$`,
 );
 /**
- * An address of RFC 5322, also with a name or as a group of one: `Ada <ada@example.com>`,
- * `all: ada@example.com;`.
+ * Whether the text is an RFC 5322 address, also with a name or as a group of one:
+ * `Ada <ada@example.com>`, `all: ada@example.com;`.
  */
 export function isEmail(text: string): boolean {
   const match = EMAIL.exec(text);

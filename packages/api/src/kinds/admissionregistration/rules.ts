@@ -81,7 +81,10 @@ function validateWildcardExclusive(
   }
 }
 
-/** If the list has a wildcard, no other entry may name resources that the wildcard covers. */
+/**
+ * Validates the resources of a rule. If the list has a wildcard, no other entry may name resources
+ * that the wildcard covers.
+ */
 function validateResources(resources: readonly string[], field: string, errors: FieldErrors): void {
   if (resources.length === 0) errors.required(field);
 

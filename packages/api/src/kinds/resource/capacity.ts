@@ -23,7 +23,10 @@ const quantity = (text: unknown): Quantity => parseQuantity(String(text));
 const isGreater = (a: unknown, b: unknown): boolean =>
   compareQuantity(quantity(a), quantity(b)) > 0;
 
-/** Upstream compares values and steps as integers, rounded away from zero. */
+/**
+ * Rounds a quantity to an integer, away from zero, because upstream compares values and steps that
+ * way.
+ */
 function roundedInteger(text: string): bigint {
   const { nanos } = quantity(text);
   return nanos / NANOS + BigInt(Math.sign(Number(nanos % NANOS)));

@@ -44,7 +44,7 @@ function state({ metadata, status }: ResourceClaim): string {
   return states.length === 0 ? "pending" : states.join(",");
 }
 
-/** If an update releases devices, this also removes their entries in status.devices. */
+/** Removes the entries in status.devices for the devices that an update releases. */
 function dropReleased(claim: ResourceClaim, old: ResourceClaim): void {
   const { status } = claim;
   if (!status?.devices) return;

@@ -8,7 +8,10 @@ const LABELS = [
   "failure-domain.beta.kubernetes.io/region",
 ];
 
-/** Old volumes keep their beta labels, which newer nodes don't have. */
+/**
+ * Converts a beta topology label to its stable name. Old volumes keep their beta labels, which
+ * newer nodes don't have.
+ */
 const toStableLabel = (label: string) => label.replace("failure-domain.beta.", "topology.");
 
 /**

@@ -95,7 +95,10 @@ const condition = object({
 });
 export const conditions = keyed("type", condition, 8);
 
-/** Default conditions until a controller reconciles the object. */
+/**
+ * Returns the schema of conditions that default to Pending until a controller reconciles the
+ * object.
+ */
 export const pending = (...types: string[]): Schema =>
   withDefault(
     conditions,

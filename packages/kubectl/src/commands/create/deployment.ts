@@ -47,8 +47,8 @@ export const deployment = generator({
 });
 
 /**
- * "quay.io/team/web:1" becomes "web". Invalid characters are replaced, and a random suffix then
- * prevents collisions.
+ * Derives a container's name from its image: "quay.io/team/web:1" becomes "web". Invalid characters
+ * are replaced, and a random suffix then prevents collisions.
  */
 function containerName(image: string, suffix: () => string): string {
   const name = beforeFirst(beforeFirst(afterLast(image, "/"), ":"), "@");

@@ -103,7 +103,10 @@ function byHost(rules: readonly Rule[]): object[] {
   }));
 }
 
-/** Hosts with the same secret share an entry, and each host appears once. */
+/**
+ * Builds the TLS entries of an Ingress. Hosts with the same secret share an entry, and each host
+ * appears once.
+ */
 function buildTlsEntries(rules: readonly Rule[]): { hosts?: string[]; secretName?: string }[] {
   const entries: { hosts?: string[]; secretName?: string }[] = [];
   const seen = new Set<string>();

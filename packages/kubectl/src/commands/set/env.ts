@@ -162,7 +162,9 @@ function rejectDuplicates({ env = [] }: Container, added: readonly EnvVar[]): vo
   }
 }
 
-/** Variables that exist stay where they are. */
+/**
+ * Returns the variables after the additions and removals. Existing variables keep their positions.
+ */
 function changed(
   before: readonly EnvVar[],
   added: readonly EnvVar[],

@@ -102,8 +102,8 @@ export function callFunction(
 }
 
 /**
- * `and` returns the first value that is false, `or` the first that is true, and both the last one
- * if there is none.
+ * Implements `and` and `or`. `and` returns the first value that is false, `or` the first that is
+ * true, and both the last one if there is none.
  */
 function firstThat(requested: boolean, given: readonly Argument[], last: Value | undefined): Value {
   let value: Value = { data: undefined, isMember: false };
@@ -214,7 +214,10 @@ function slice(value: unknown, ...ends: unknown[]): unknown {
   return part instanceof Uint8Array ? new TextDecoder().decode(part) : part;
 }
 
-/** "int", "string" and so on for what can be compared, and undefined for everything else. */
+/**
+ * Returns a value's kind for comparisons, such as "int" or "string", or undefined if it can't be
+ * compared.
+ */
 function comparableKind(value: unknown): string | undefined {
   const type = toGoNumber(value)?.type;
   if (type) return type === "int64" ? "int" : type;

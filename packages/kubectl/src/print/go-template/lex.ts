@@ -129,7 +129,7 @@ function closeAt(input: string, at: number): { start: number; end: number } | un
   return { start: at + 2, end: at + 4 + space.length };
 }
 
-/** An action of a template is malformed. The message is Go's. */
+/** Thrown when an action of a template is malformed. The message is Go's. */
 class ActionSyntaxError extends Error {}
 
 /**
@@ -200,7 +200,7 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } {
 const wordType = (word: string): TokenType =>
   KEYWORDS.includes(word) ? "keyword" : word === "true" || word === "false" ? "bool" : "identifier";
 
-/** "U+002B '+'" */
+/** Formats the character at an offset as Go does, such as "U+002B '+'". */
 function codePoint(input: string, at: number): string {
   const code = input.codePointAt(at)!;
   return `U+${code.toString(16).toUpperCase().padStart(4, "0")} '${String.fromCodePoint(code)}'`;

@@ -68,7 +68,7 @@ export function evaluatePatch(
   }
 }
 
-/** The policy has used up its cost budget, so its other expressions aren't evaluated. */
+/** Thrown when a policy has used up its cost budget, so its other expressions aren't evaluated. */
 class CostBudgetError extends CostError {
   override name = "CostBudgetError";
   override message =

@@ -136,7 +136,7 @@ function stringExpression(what: string, expression: string): (claims: Claims) =>
   };
 }
 
-/** An empty string means no value. */
+/** Compiles an expression that maps claims to a list of strings. An empty string means no value. */
 function stringListExpression(what: string, expression: string): (claims: Claims) => string[] {
   const compiled = compileForClaims(expression);
   return (claims) => {

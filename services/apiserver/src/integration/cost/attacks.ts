@@ -74,7 +74,10 @@ const crd = (schema: object): Request[] => [
   }),
 ];
 
-/** The rule is compiled, and then evaluated for the default value. */
+/**
+ * Returns the requests that create a CRD with a validation rule. The rule is compiled, and then
+ * evaluated for the default value.
+ */
 const rule = (expression: string, text = ""): Request[] =>
   crd({
     properties: {
@@ -82,7 +85,10 @@ const rule = (expression: string, text = ""): Request[] =>
     },
   });
 
-/** The expression is evaluated once per binding, for a ConfigMap with the text in `data.a`. */
+/**
+ * Returns the requests that create and exercise a ValidatingAdmissionPolicy. The expression is
+ * evaluated once per binding, for a ConfigMap with the text in `data.a`.
+ */
 function policy(expression: string, text: string, bindings = 1): Request[] {
   const group = "/apis/admissionregistration.k8s.io/v1";
   const resourceRules = [

@@ -117,7 +117,10 @@ export class ConversionWebhook {
   readonly sizes: number[] = [];
   private readonly waiting: (() => void)[] = [];
 
-  /** In v1 a host has the fields host and port. In v2 it has an address. */
+  /**
+   * Converts test objects to another version. In v1 a host has the fields host and port. In v2 it
+   * has an address.
+   */
   async convert(objects: readonly KubeObject[], version: string): Promise<readonly KubeObject[]> {
     this.sizes.push(objects.length);
     if (!this.open) await new Promise<void>((resolve) => this.waiting.push(resolve));

@@ -26,8 +26,8 @@ const BLOCK_BYTES = 16;
 export const SEALED = Buffer.from("k8s:enc:");
 
 /**
- * AES-GCM with keys of 16, 24 or 32 bytes. Values consist of nonce, ciphertext and tag, as in
- * upstream (value/encrypt/aes).
+ * Creates a provider that uses AES-GCM with keys of 16, 24 or 32 bytes. Values consist of nonce,
+ * ciphertext and tag, as in upstream (value/encrypt/aes).
  */
 export function aesGcm(name: string, key: Buffer, random: Random): Provider {
   const algorithm = `aes-${key.length * 8}-gcm` as "aes-256-gcm";
@@ -55,8 +55,8 @@ export function aesGcm(name: string, key: Buffer, random: Random): Provider {
 }
 
 /**
- * AES-CBC with PKCS#7 padding, for data of older clusters. Unlike AES-GCM, it doesn't detect
- * modified values.
+ * Creates a provider that uses AES-CBC with PKCS#7 padding, for data of older clusters. Unlike
+ * AES-GCM, it doesn't detect modified values.
  */
 export function aesCbc(name: string, key: Buffer, random: Random): Provider {
   const algorithm = `aes-${key.length * 8}-cbc`;

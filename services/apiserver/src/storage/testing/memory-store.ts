@@ -60,7 +60,7 @@ export class MemoryStore implements Used {
 
   requireLeader(): void {}
 
-  /** This store is never restored. */
+  /** Ignores the listener, because this store is never restored. */
   onInterrupted(): () => void {
     return () => {};
   }
@@ -109,7 +109,7 @@ export class MemoryStore implements Used {
     return { ok: true, revision: this.revision };
   }
 
-  /** Leases of this store never expire. */
+  /** Returns a fixed lease ID. Leases of this store never expire. */
   async grantLease(): Promise<string> {
     return "1";
   }

@@ -14,7 +14,7 @@ import { getRangeEnd } from "./requests.ts";
  */
 const SESSION_TTL_SECONDS = 60;
 
-/** The client has disconnected or canceled its call. */
+/** Thrown when the client has disconnected or canceled its call. */
 export class CanceledError extends RpcError {
   constructor() {
     super(Code.CANCELLED, "context canceled");

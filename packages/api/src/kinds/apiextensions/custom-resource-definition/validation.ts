@@ -85,7 +85,10 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   }
 }
 
-/** The name rule also applies to generateName, even if the CRD has an explicit name. */
+/**
+ * Validates the name of a new CRD. The name rule also applies to generateName, even if the CRD has
+ * an explicit name.
+ */
 export function validateNewCrd(
   { metadata, spec }: CustomResourceDefinition,
   errors: FieldErrors,

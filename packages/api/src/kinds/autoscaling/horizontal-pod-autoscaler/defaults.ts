@@ -38,8 +38,8 @@ export function defaultMetrics(spec: NonNullable<HorizontalPodAutoscaler["spec"]
 }
 
 /**
- * An empty list of policies gets no default, because it is an error. The others are copied, so that
- * autoscalers share no objects.
+ * Fills in the defaults of scaling rules. An empty list of policies gets no default, because it is
+ * an error. The others are copied, so that autoscalers share no objects.
  */
 function withDefaults(rules: Rules | undefined, { policies = [], ...defaults }: Rules): Rules {
   return {

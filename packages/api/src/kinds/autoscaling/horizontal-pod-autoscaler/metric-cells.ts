@@ -39,7 +39,10 @@ function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): strin
   }
 }
 
-/** Upstream distinguishes an unknown metric from one whose status lacks the value. */
+/**
+ * Formats a metric's current value. Upstream distinguishes an unknown metric from one whose status
+ * lacks the value.
+ */
 const format = (current: Current | undefined, name: "value" | "averageValue"): string =>
   current === undefined ? UNKNOWN : (current[name] ?? "<nil>");
 

@@ -127,8 +127,8 @@ const showsCpuUtilization = ({ type, resource }: MetricStatus): boolean =>
   resource.current.averageUtilization !== undefined;
 
 /**
- * The annotation must not depend on the order in which the client wrote the fields, or it would
- * appear to change.
+ * Orders the fields of each item as Go does. The annotation must not depend on the order in which
+ * the client wrote the fields, or it would appear to change.
  */
 const ordered = <T extends object>(type: string, list: readonly T[]): T[] =>
   list.map((item) => inGoOrder(getStruct(`autoscaling/v2.${type}`), item as Json) as T);
@@ -174,7 +174,10 @@ function readAnnotations(annotations: Record<string, string> = {}) {
   };
 }
 
-/** Upstream writes the behavior with its internal names, and with null for what isn't set. */
+/**
+ * Converts scaling behavior to the JSON of its v1 annotation. Upstream writes the behavior with its
+ * internal names, and with null for what isn't set.
+ */
 function behaviorToV1({ scaleUp, scaleDown }: Behavior): Json {
   const format = (rules: Behavior["scaleUp"]) =>
     rules && {

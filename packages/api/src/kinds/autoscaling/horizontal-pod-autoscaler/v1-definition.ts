@@ -45,8 +45,8 @@ function keepAnnotations(
 }
 
 /**
- * The current CPU utilization also appears in an annotation. As in upstream, the field's manager
- * also owns that annotation.
+ * Copies the current CPU utilization into an annotation. As in upstream, the field's manager also
+ * owns that annotation.
  */
 function annotateUtilization(autoscaler: HorizontalPodAutoscalerV1): void {
   const { metadata, status } = autoscaler;

@@ -19,7 +19,8 @@ export class Schedule {
   readonly zone: Zone;
 
   /**
-   * A time zone in the schedule itself ("TZ=…") takes precedence over `timeZone`.
+   * Parses a schedule. A time zone in the schedule itself ("TZ=…") takes precedence over
+   * `timeZone`.
    * @throws CronError if the schedule is invalid; RangeError if the time zone is unknown
    */
   constructor(text: string, timeZone: string | undefined, options?: CronOptions) {

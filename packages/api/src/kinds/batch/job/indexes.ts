@@ -1,6 +1,6 @@
 /** Parses the index lists of Indexed Jobs, such as "0-2,5". */
 
-/** A list of indexes is malformed. The message is upstream's. */
+/** Thrown when a list of indexes is malformed. The message is upstream's. */
 export class IndexListError extends Error {}
 
 /**

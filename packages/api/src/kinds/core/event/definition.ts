@@ -43,7 +43,7 @@ export const events = defineResource(Events, {
   },
 });
 
-/** When the event was first seen, or undefined if neither timestamp is set. */
+/** Returns when the event was first seen, or undefined if neither timestamp is set. */
 const firstSeen = (event: Event): string | undefined => event.firstTimestamp ?? event.eventTime;
 
 function lastSeen(event: Event, nowMs: number): string {

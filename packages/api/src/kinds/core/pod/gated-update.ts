@@ -23,7 +23,8 @@ export function validateGatesUpdate(spec: PodSpec, before: PodSpec, errors: Fiel
 }
 
 /**
- * Node selection may only be narrowed. Validates that, then copies the old values into `masked`.
+ * Checks that an update only narrows a gated pod's node selection, and then copies the old values
+ * into `masked`.
  */
 export function maskGated(
   masked: PodSpec,

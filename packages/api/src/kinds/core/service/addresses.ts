@@ -16,8 +16,8 @@ const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 const MAX_ADDRESSES = 2;
 
 /**
- * Upstream allocates cluster IPs before it validates the rest of the Service, so these errors are
- * reported on their own.
+ * Validates a Service's cluster IPs. Upstream allocates cluster IPs before it validates the rest of
+ * the Service, so these errors are reported on their own.
  * @throws ApiError Invalid
  */
 export function checkClusterIps({ metadata, spec }: Service, old: Service | undefined): void {

@@ -65,8 +65,8 @@ export function validateClass(
 }
 
 /**
- * Source ranges come from the field, or else from the annotation that it replaced. Whitespace
- * around a CIDR is accepted.
+ * Validates a load balancer's source ranges. They come from the field, or else from the annotation
+ * that it replaced. Whitespace around a CIDR is accepted.
  */
 function validateSourceRanges(
   { metadata, spec }: Service,

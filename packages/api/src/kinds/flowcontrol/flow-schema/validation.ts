@@ -170,7 +170,9 @@ function validateSubject(
   }
 }
 
-/** "*" means every name, so it must be the only one in its list. */
+/**
+ * Validates a required list of names. "*" means every name, so it must be the only one in its list.
+ */
 function validateNames(
   names: readonly string[] = [],
   field: string,

@@ -72,7 +72,10 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
   }
 }
 
-/** Checked on creation only, since stored objects may have both the annotation and the field. */
+/**
+ * Checks that the class annotation matches `ingressClassName`. This runs only on creation, since
+ * stored objects may have both the annotation and the field.
+ */
 export function validateIngressCreate(ingress: Ingress, errors: FieldErrors): void {
   const annotation = ingress.metadata.annotations?.[CLASS_ANNOTATION];
   const name = ingress.spec?.ingressClassName;

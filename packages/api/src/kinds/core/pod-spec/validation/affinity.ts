@@ -233,9 +233,10 @@ export function validateSpread(
 }
 
 /**
- * The selector of a new pod already has a requirement for each of its `matchLabelKeys`, because
- * `mergeLabelKeys` has added it. So only a second one shows that the user has put the same key into
- * both. Upstream's message about that names the index, but not the field.
+ * Validates `matchLabelKeys` and `mismatchLabelKeys`. The selector of a new pod already has a
+ * requirement for each of its `matchLabelKeys`, because `mergeLabelKeys` has added it. So only a
+ * second one shows that the user has put the same key into both. Upstream's message about that
+ * names the index, but not the field.
  */
 function validateLabelKeys(
   {

@@ -102,7 +102,10 @@ function validateCommon(
   );
 }
 
-/** Two containers without a name count as equal, too, but not two init containers. */
+/**
+ * Checks that no earlier container has this name, and records the name. An empty name counts too,
+ * but is not recorded for an init container.
+ */
 function validateUniqueName(
   name: string,
   field: string,

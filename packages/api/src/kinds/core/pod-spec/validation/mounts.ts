@@ -53,7 +53,10 @@ export function validateMounts(
   });
 }
 
-/** Upstream's messages about sub-paths name the list of mounts, without the index of the mount. */
+/**
+ * Validates a mount's subPath and subPathExpr. Upstream's messages about sub-paths name the list of
+ * mounts, without the index of the mount.
+ */
 function validateSubPaths(
   { subPath, subPathExpr }: Mount,
   field: string,

@@ -91,7 +91,10 @@ function repeated(names: readonly string[], text: (index: number) => string): st
   return warnings;
 }
 
-/** A term without a selector means no pod at all. Many users expect all pods. */
+/**
+ * Warns about affinity terms without a selector. Such a term matches no pod, although many users
+ * expect it to match all pods.
+ */
 function nullSelectorWarnings({ affinity }: PodSpec, at: string): string[] {
   const terms = (["podAffinity", "podAntiAffinity"] as const).flatMap((kind) => [
     ...(affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map(
@@ -123,8 +126,8 @@ const fractionalBytes = ({ resources }: Container, fieldPath: string): string[] 
   );
 
 /**
- * The last of two variables with the same name counts, which is only useful if it refers to the
- * first: PATH=/x:$(PATH).
+ * Warns about environment variables that hide an earlier one. The last of two variables with the
+ * same name counts, which is only useful if it refers to the first: PATH=/x:$(PATH).
  */
 function shadowedEnvWarnings({ env = [] }: Container, fieldPath: string): string[] {
   const first = firstIndexes(env.map(({ name }) => name));

@@ -12,7 +12,10 @@ type Port = NonNullable<Container["ports"]>[number] & {
   field: string;
 };
 
-/** Upstream shows the port as Go prints its structure. */
+/**
+ * Warns about a port that has a hostIP but no hostPort. Upstream shows the port as Go prints its
+ * structure.
+ */
 function withoutHostPort({
   field,
   name = "",
