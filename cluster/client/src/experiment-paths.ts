@@ -3,7 +3,10 @@ import { join, resolve } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
-/** All clusters share one report directory, so that their reports can be compared. */
+/**
+ * Returns the directory for reports. All clusters share one report directory, so that their reports
+ * can be compared.
+ */
 export function getReportDirectory({ stateDir }: Settings, dir?: string): string {
   if (dir !== undefined) return resolve(dir);
 

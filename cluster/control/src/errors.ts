@@ -11,14 +11,14 @@ export class DataLossError extends Error {
   override name = "DataLossError";
 }
 
-/** A file asks for access to the host, and the user hasn't allowed that. */
+/** Thrown when a file asks for access to the host, and the user hasn't allowed that. */
 export class HostAccessError extends UsageError {
   override name = "HostAccessError";
 }
 
 /**
- * The fault's lease expired, or the fault belonged to a previous flotillad. Its owner may inject it
- * again.
+ * Thrown when a fault's lease expired, or the fault belonged to a previous flotillad. Its owner may
+ * inject it again.
  */
 export class NoSuchFaultError extends Error {
   override name = "NoSuchFaultError";

@@ -1,6 +1,6 @@
 import { findBug } from "@flotilla/base";
 
-/** A file that the cluster requires is corrupt and can't be regenerated. */
+/** Thrown when a file that the cluster requires is corrupt and can't be regenerated. */
 export class DamagedFileError extends Error {
   override name = "DamagedFileError";
 

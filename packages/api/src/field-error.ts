@@ -209,8 +209,8 @@ export class FieldErrors {
   }
 
   /**
-   * The message lists the supported values in the given order, which is upstream's and not always
-   * alphabetical.
+   * Adds a NotSupported error. The message lists the supported values in the given order, which is
+   * upstream's and not always alphabetical.
    */
   notSupported(field: string, value: unknown, supported: readonly string[]): void {
     const values = () =>

@@ -73,7 +73,10 @@ function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
   return true;
 }
 
-/** A map that wraps JSON has to list its keys to count them. */
+/**
+ * Returns the size of a map, and counts that as work. A map that wraps JSON has to list its keys to
+ * count them.
+ */
 export function countEntries(map: MapValue, evaluation: Evaluation): number {
   const { size } = map;
   evaluation.workOnItems(size);

@@ -48,7 +48,7 @@ export class CostError extends Error {
   }
 }
 
-/** A limit that upstream doesn't have is exceeded. */
+/** Thrown when a limit that upstream doesn't have is exceeded. */
 export class WorkLimitError extends CostError {
   override name = "WorkLimitError";
 

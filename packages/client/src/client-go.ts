@@ -12,7 +12,7 @@ export const REQUEST_TIMEOUT_MS = 70_000;
 const RECONNECT_DELAY_MS = 1_000;
 export const MAX_RETRIES = 10;
 
-/** A request got no response, because its connection could not be made or broke. */
+/** Thrown when a request got no response, because its connection could not be made or broke. */
 export class ConnectionError extends ApiError {
   /** False if nothing accepted the connection. */
   readonly wasConnected: boolean;

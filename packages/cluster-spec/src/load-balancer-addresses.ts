@@ -33,10 +33,10 @@ export const loadBalancerRanges = (network: Network): string =>
     .join(",");
 
 /**
- * Commands for `ip -batch` that make the addresses local to this network namespace, so that a
- * process can listen on them. A route is enough for IPv4. For IPv6, the kernel only responds to
- * neighbor solicitations if an interface has the address. Addresses with a preferred lifetime of 0
- * are never used as source addresses.
+ * Returns the commands for `ip -batch` that make the addresses local to this network namespace, so
+ * that a process can listen on them. A route is enough for IPv4. For IPv6, the kernel only responds
+ * to neighbor solicitations if an interface has the address. Addresses with a preferred lifetime of
+ * 0 are never used as source addresses.
  */
 export const localAddressCommands = (network: Network, device: string): string[] =>
   loadBalancerAddresses(network).map((address) =>

@@ -64,8 +64,8 @@ export function planClaims<T extends { metadata: KubeObject["metadata"] }>(
 }
 
 /**
- * The patch contains the object's uid, so that the API server rejects it if another object has
- * taken the same name.
+ * Returns the patch that adds an owner reference to an object. The patch contains the object's uid,
+ * so that the API server rejects it if another object has taken the same name.
  */
 export function adoptPatch(object: { metadata: { uid?: string } }, ref: OwnerReference): object {
   return { metadata: { uid: object.metadata.uid, ownerReferences: [ref] } };

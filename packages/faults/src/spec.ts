@@ -14,7 +14,7 @@ export type FaultSpec = {
     : never;
 }[FaultName];
 
-/** The message tells the user what to change. */
+/** Thrown when a fault is invalid. The message tells the user what to change. */
 export class InvalidFaultError extends Error {
   override name = "InvalidFaultError";
 }

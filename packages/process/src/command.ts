@@ -33,7 +33,10 @@ export interface CommandResult {
   truncated: boolean;
 }
 
-/** A command failed or could not be started. The message includes the command and its output. */
+/**
+ * Thrown when a command failed or could not be started. The message includes the command and its
+ * output.
+ */
 export class CommandError extends Error {
   override name = "CommandError";
   /** The command's stderr, or its stdout if stderr was empty. */

@@ -104,7 +104,10 @@ export function assertNoMountsIn(path: string): void {
   if (left.length > 0) throw new Error(`still mounted: ${left.join(", ")}`);
 }
 
-/** The kernel lists paths without symlinks. Returns undefined if the parent doesn't exist. */
+/**
+ * Resolves the symlinks in a path's parent, because the kernel lists paths without symlinks.
+ * Returns undefined if the parent doesn't exist.
+ */
 const withRealParent = (path: string): string | undefined =>
   unlessErrorCode(["ENOENT", "ENOTDIR"], () =>
     join(realpathSync.native(dirname(path)), basename(path)),

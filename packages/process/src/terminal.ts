@@ -13,7 +13,7 @@ import {
   type Logger,
 } from "@flotilla/base";
 
-/** A process that meets the same bug again and again must not fill the disk. */
+/** The most bugs that one process saves, so that a recurring bug doesn't fill the disk. */
 const MAX_SAVED_BUGS = 20;
 
 let detailsFile: string | undefined;
@@ -45,7 +45,9 @@ export function exitWithError(error: unknown, exitCode: number): never {
   process.exit(exitCode);
 }
 
-/** The last resort of a program: an uncaught exception or an unhandled rejection ends it. */
+/**
+ * Makes the program print the error and exit on an uncaught exception or an unhandled rejection.
+ */
 export function exitOnUncaughtError(exitCode = 1): void {
   process.on("uncaughtException", (error) => exitWithError(error, exitCode));
   process.on("unhandledRejection", (error) => exitWithError(error, exitCode));

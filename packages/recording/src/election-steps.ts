@@ -276,7 +276,10 @@ class Replay {
     return role === "leader" ? "committed" : "learned";
   }
 
-  /** A member that hears from a leader doesn't respond to requests for votes. */
+  /**
+   * Whether a request for a vote was ignored. A member that hears from a leader doesn't respond to
+   * requests for votes.
+   */
   private isIgnored(record: MemberRecord): boolean {
     const { kind, message, leader, member, peer } = record;
     if (

@@ -17,7 +17,10 @@ const FAIL_FAST_TIMEOUT_MS = 10_000;
 
 let failFast = false;
 
-/** The test runner enables this for unit tests that start no other process. */
+/**
+ * Turns fail-fast mode on or off. The test runner enables this for unit tests that start no other
+ * process.
+ */
 export function setFailFast(isEnabled: boolean): void {
   failFast = isEnabled;
 }

@@ -8,7 +8,10 @@ export interface Sources {
   secret(key: string): Secret | undefined;
 }
 
-/** A Secret or Service that an Ingress, Gateway or route refers to is missing or unusable. */
+/**
+ * Thrown when a Secret or Service that an Ingress, Gateway or route refers to is missing or
+ * unusable.
+ */
 export class SourceError extends Error {}
 
 export const decodeSecret = (secret: Secret, key: string): string | undefined => {

@@ -16,8 +16,8 @@ export type StartReason =
   | "PostStartHookError";
 
 /**
- * A container could not be started. The pod's other containers aren't affected, and it is retried
- * with backoff.
+ * Thrown when a container could not be started. The pod's other containers aren't affected, and it
+ * is retried with backoff.
  */
 export class StartError extends Error {
   override name = "StartError";

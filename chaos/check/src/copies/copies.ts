@@ -36,7 +36,10 @@ export interface Copy {
   workloads: Workload[];
 }
 
-/** A copy's pods didn't become ready. It still exists, so that they can be diagnosed. */
+/**
+ * Thrown when a copy's pods didn't become ready. The copy still exists, so that they can be
+ * diagnosed.
+ */
 export class NotReadyError extends Error {
   override name = "NotReadyError";
   readonly placement: Placement;

@@ -41,7 +41,7 @@ export interface LearnDeps {
   signal: AbortSignal;
 }
 
-/** A request got no response, or not the expected one. */
+/** Thrown when a request got no response, or not the expected one. */
 class RequestError extends Error {
   override name = "RequestError";
   /** Whether the request may work once the application or its proxy has started. */

@@ -141,7 +141,7 @@ export function checkSpec(
   if (errors.list.length === known) kind.validate?.(spec, path, errors);
 }
 
-/** A fault found no target, or one that it can't hit. */
+/** Thrown when a fault found no target, or one that it can't hit. */
 export class NoTargetError extends Error {
   override name = "NoTargetError";
 }

@@ -70,7 +70,7 @@ const stat = (fd: number) => fs.fstatSync(fd, { bigint: true });
  * umask and secure bits.
  */
 export function passthrough(inodes: Inodes): FileSystem {
-  process.umask(0); // the kernel has applied that of the caller
+  process.umask(0); // the kernel has applied the caller's umask
   libc.prctl(PR_SET_SECUREBITS, "unsigned long", SECBIT_NO_SETUID_FIXUP); // see `asCaller`
 
   type Named = { inode: number; name: ByteString };

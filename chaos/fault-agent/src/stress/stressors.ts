@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { StressedContainer } from "@flotilla/rpc/control/agent";
 
 /**
- * Starts a shell that joins the container's cgroups, so that its limits apply, and then runs
- * `script`. The kernel kills it when this process exits. Node itself would need more memory than
- * small containers have.
+ * Starts a shell that joins the container's cgroups, so that the limits of the container apply, and
+ * then runs `script`. The kernel kills the shell when this process exits. A Node.js process would
+ * need more memory than small containers have.
  */
 function spawnInCgroups(
   { cgroups }: StressedContainer,

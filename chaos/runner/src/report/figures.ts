@@ -17,7 +17,7 @@ export interface Figure {
   kept: boolean;
 }
 
-/** The metrics that at least one run has, in the order in which things happen. */
+/** Returns a row for each metric that at least one run has, in the order in which things happen. */
 export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs">): Figure[] {
   const set = new Map(limits(experiment.spec.expect));
   const rows: Figure[] = [];

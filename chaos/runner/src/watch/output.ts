@@ -17,8 +17,8 @@ export class CheckError extends Error {
 }
 
 /**
- * An operation of a workload hasn't succeeded. Its message has the reason even after a timeout,
- * because it is never canceled.
+ * Thrown when an operation of a workload hasn't succeeded. Its message has the reason even after a
+ * timeout, because it is never canceled.
  */
 export class OperationError extends CheckError {
   override name = "OperationError";

@@ -19,8 +19,8 @@ type QueryResult =
   | { resultType: "scalar"; result: [number, string] };
 
 /**
- * Prepares a request to Prometheus's HTTP API. The result sends it, and resolves to the `data` of
- * the response.
+ * Prepares a request to Prometheus's HTTP API. The returned function sends the request, and
+ * resolves to the `data` of the response.
  * @param path the path below /api/v1/, with its query
  * @throws Error if the server's Service doesn't exist
  */

@@ -33,7 +33,7 @@ export function claimSharedImages(layout: Layout): void {
 }
 
 /**
- * All clusters of a host share pulled images. This removes them together with the last cluster.
+ * Removes the pulled images, which all clusters of a host share, if this is the last cluster.
  * @param docker the engine that ran the cluster's pods, if there was one
  */
 export async function removeSharedImages(

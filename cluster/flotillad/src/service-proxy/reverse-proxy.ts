@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { normalizeHost } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 
-/** The backend closed the connection, or didn't respond with HTTP. */
+/** Thrown when the backend closed the connection, or didn't respond with HTTP. */
 export class NoResponseError extends Error {
   override name = "NoResponseError";
 }

@@ -294,8 +294,8 @@ export class Restore {
   }
 
   /**
-   * A running pod that may not restart fails in a restore, and the kubelet then deletes its
-   * emptyDirs. Returns messages that say where the snapshot has them.
+   * Returns warnings that say where the snapshot has the emptyDirs of running pods that may not
+   * restart. Such a pod fails in a restore, and the kubelet then deletes its emptyDirs.
    * @param namespace empty for all namespaces
    */
   listEmptyDirWarnings(namespace: string): string[] {

@@ -1,6 +1,9 @@
 import type { Process } from "../process.ts";
 
-/** The program prints the message and exits with an error. */
+/**
+ * Thrown when a program's arguments are invalid. The program prints the message and exits with an
+ * error.
+ */
 export class UsageError extends Error {
   override name = "UsageError";
 }

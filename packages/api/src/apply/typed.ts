@@ -66,8 +66,8 @@ function makeShape(field: Field): Shape {
 }
 
 /**
- * A required key that is missing counts as empty, since upstream's OpenAPI document gives it that
- * default.
+ * Returns the default of a list item's key field. A required key that is missing counts as empty,
+ * since upstream's OpenAPI document gives it that default.
  */
 const keyDefault = (field: Field | undefined): unknown =>
   field && (field.defaultValue ?? (field.omitEmpty ? undefined : getZero(field)));

@@ -9,7 +9,7 @@ import { getMember, type Structural } from "./structural.ts";
 const MAX_FIELDS = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
 
-/** A path names no field of the schema. The message is upstream's. */
+/** Thrown when a path names no field of the schema. The message is upstream's. */
 class InvalidPathError extends Error {}
 
 interface ResolvedPath {

@@ -51,8 +51,8 @@ export function immutable(field: string, value: unknown, old: unknown, errors: F
 }
 
 /**
- * The same for a value whose type is in version v1 called `type`. The message shows it in its
- * internal form.
+ * Reports a change to an immutable struct. `type` is the name of its type in version v1. The
+ * message shows the value in its internal form.
  */
 export function immutableStruct(
   type: string,

@@ -12,7 +12,10 @@ export interface ObjectShape {
   readonly [field: string]: Shape;
 }
 
-/** The message names the field, but not the file. */
+/**
+ * Thrown when a value doesn't have the expected shape. The message names the field, but not the
+ * file.
+ */
 export class ShapeError extends Error {
   override name = "ShapeError";
 }

@@ -259,8 +259,8 @@ export class Estimator {
   }
 
   /**
-   * Estimates an optMap call, which costs as much as target.hasValue() ? optional.of(cel.bind(name,
-   * target.value(), body)) : optional.none().
+   * Estimates an optMap call, which costs as much as `target.hasValue() ? optional.of(bound) :
+   * optional.none()`, where `bound` is `cel.bind(name, target.value(), body)`.
    */
   private optMap(node: Extract<Node, { kind: "optMap" }>): Estimate {
     const target = this.estimate(node.target);

@@ -92,9 +92,9 @@ export function checkWorkload(
 }
 
 /**
- * An outage begins with the first operation that is pending after an acknowledged write, and ends
- * with the next one or with the history. Reads count until one succeeds, because a client that
- * waits for a read can't try to write.
+ * Returns the longest outage in a history. An outage begins with the first operation that is
+ * pending after an acknowledged write, and ends with the next one or with the history. Reads count
+ * until one succeeds, because a client that waits for a read can't try to write.
  */
 function longestOutage(history: History, sinceMs: number): Period | undefined {
   let longest: Period | undefined;

@@ -69,5 +69,5 @@ export function checkCounter(history: History): CheckResult {
   };
 }
 
-/** A counter that doesn't exist yet is 0. */
+/** Returns the counter's value in an operation. A counter that doesn't exist yet is 0. */
 const getCount = ({ value }: ClientOperation): number => (typeof value === "number" ? value : 0);

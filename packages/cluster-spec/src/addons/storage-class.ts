@@ -4,10 +4,10 @@ import { NODE_PATHS } from "../node-paths.ts";
 import type { AddonConfig } from "./objects.ts";
 
 /**
- * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the
- * node of the claim's first consumer. If nodes can mount loop devices, the directory holds a file
- * system of the claim's size.
- * A default class that users install overrides it, because the newest default wins.
+ * Returns the default StorageClass. As in kind, it is named "standard", and a volume is a directory
+ * on the node of the claim's first consumer. If nodes can mount loop devices, the directory holds a
+ * file system of the claim's size. A default class that users install overrides it, because the
+ * newest default wins.
  */
 export function standardStorageClass(
   config: Pick<AddonConfig, "image" | "nodeStorage"> & Partial<Pick<AddonConfig, "spec">>,

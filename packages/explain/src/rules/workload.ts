@@ -143,7 +143,10 @@ function creationFailures(
   return findings;
 }
 
-/** A Deployment's pods belong to its ReplicaSets, which may also fail to create them. */
+/**
+ * Returns the ReplicaSets and pods that may cause a workload's problems. A Deployment's pods belong
+ * to its ReplicaSets, which may also fail to create them.
+ */
 const causes = (object: Workload, snapshot: ClusterSnapshot): KubeObject[] => [
   ...snapshot.owned(ReplicaSets, object).filter(({ spec }) => spec?.replicas !== 0),
   ...snapshot.owned(Pods, object).filter((pod) => isPodActive(pod) && !isPodReady(pod)),

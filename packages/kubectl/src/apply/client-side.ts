@@ -70,7 +70,10 @@ export async function applyObject(
 const neverApplied = ({ kind, name }: ResourceInfo): string =>
   `Warning: resource ${kind.resource}/${name} is missing the ${LAST_APPLIED} annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically.\n`;
 
-/** A null in a manifest deletes a field, which only applies to existing objects. */
+/**
+ * Returns a copy of a value without its null members. A null in a manifest deletes a field, which
+ * only applies to existing objects.
+ */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isObject(value)) return value;

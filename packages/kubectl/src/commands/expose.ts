@@ -176,7 +176,10 @@ interface DeclaredPort {
   readonly protocol?: string;
 }
 
-/** A port that the containers use with several protocols becomes several ports of the service. */
+/**
+ * Builds the Service ports for a port number. A port that the containers use with several protocols
+ * becomes several ports of the service.
+ */
 function buildPorts(
   number: string,
   name: string,

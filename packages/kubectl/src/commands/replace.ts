@@ -102,7 +102,10 @@ async function deleteFirst(call: ReplaceCall): Promise<void> {
   });
 }
 
-/** An object without a resourceVersion replaces the current version. */
+/**
+ * Replaces one object on the server. An object without a resourceVersion replaces the current
+ * version.
+ */
 async function replaceOne(call: ReplaceCall, found: ResourceInfo): Promise<KubeObject> {
   const { server, flags } = call;
   const subresource = flags.subresource || undefined;

@@ -4,7 +4,7 @@ import { LAST_APPLIED } from "../objects/last-applied.ts";
 import { alignColumns } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
 
-/** Longer annotations are truncated. */
+/** The length above which an annotation is truncated. */
 const MAX_ANNOTATION_LENGTH = 140;
 
 type Cell = string | number | bigint | boolean | undefined;

@@ -44,7 +44,7 @@ export async function printTables(
   throwAll(errors);
 }
 
-/** A table that can't be sorted isn't shown at all. */
+/** Sorts a table's rows by a path. If the table can't be sorted, returns it without rows. */
 function sorted(table: Table, path: string): Table {
   try {
     return path === "" ? table : sortRows(table, path);

@@ -111,7 +111,7 @@ export async function select(
   throw new CommandError("resource(s) were provided, but no name was specified");
 }
 
-/** Runs sequentially, so that the first error is the one reported. */
+/** Maps the items one at a time, so that the first error is the one reported. */
 async function inOrder<T, R>(items: readonly T[], fn: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
   for (const item of items) results.push(await fn(item));

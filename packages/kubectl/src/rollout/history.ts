@@ -85,7 +85,10 @@ async function ofControllerRevisions(
   });
 }
 
-/** A ControllerRevision contains a patch that restores the template. */
+/**
+ * Returns the template in a ControllerRevision, which stores it as a patch that restores the
+ * template.
+ */
 function templateIn({ data }: ControllerRevision): Record<string, unknown> {
   const spec = isObject(data) ? data["spec"] : undefined;
   const template = isObject(spec) ? spec["template"] : undefined;

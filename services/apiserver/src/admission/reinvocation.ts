@@ -8,7 +8,7 @@
  *   round 2   LimitRanger fills in its requests → p runs again → w is only called again if it is IfNeeded, too
  */
 export class MutationRounds {
-  /** The current round, 0 or 1. There is never a third one. */
+  /** The current round: 0 for the first, and 1 for the second. There is never a third one. */
   round = 0;
   /** Whether a webhook or policy has changed the object, so that there will be a second round. */
   again = false;

@@ -14,8 +14,8 @@ export const RUN_TIME_ANNOTATION = "flotilla.dev/run-time";
 const COMPLETED: Exit = { exitCode: 0, reason: "Completed" };
 const NO_OUTPUT = Buffer.alloc(0);
 /**
- * The longest run time of a container, 24 days. Node.js runs a timer with a much longer delay at
- * once.
+ * The longest run time that gets a timer, 24 days. Containers with a longer one run until they are
+ * stopped, because Node.js fires a timer with a much longer delay at once.
  */
 const MAX_RUN_TIME_MS = 24 * 24 * 3_600_000;
 

@@ -8,7 +8,10 @@ import {
 import { type ConnectionEvent, NodeAgentService } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
 
-/** A connection that hasn't been accepted after this time has failed. It covers one lost SYN. */
+/**
+ * A connection that hasn't been accepted after this time has failed. The timeout is long enough for
+ * one lost SYN to be sent again.
+ */
 const CONNECT_TIMEOUT_MS = 2000;
 
 /**
@@ -57,7 +60,7 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
           const replies = agent.channel.replies(NodeAgentService.watchConnections, {}, { signal });
           for await (const { events, overflowed } of replies) {
             for (const event of events) add(name, event);
-            // The events that would have completed these may be among the lost ones.
+            // The lost events may include the ones that complete the pending attempts.
             if (overflowed) pending.clear();
           }
         });

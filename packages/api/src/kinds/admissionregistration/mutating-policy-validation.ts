@@ -58,7 +58,10 @@ function validateOperations(
   }
 }
 
-/** The field that belongs to the patchType must be set, and the other one must not be set. */
+/**
+ * Validates a mutation. The field that belongs to the patchType must be set, and the other one must
+ * not be set.
+ */
 function validateMutation(
   { patchType, applyConfiguration, jsonPatch }: Mutation,
   field: string,

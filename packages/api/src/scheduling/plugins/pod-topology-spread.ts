@@ -277,8 +277,8 @@ function softScore(
 type DomainScore = (node: NodeInfo) => number;
 
 /**
- * The weight of each matching pod grows with the logarithm of the number of domains in which the
- * pod could run.
+ * Returns the function that scores nodes under one constraint. The weight of each matching pod
+ * grows with the logarithm of the number of domains in which the pod could run.
  * @param isCounted whether the pods of a node count
  * @param scored the nodes on which the pod could run
  */

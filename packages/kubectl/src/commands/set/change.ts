@@ -96,7 +96,7 @@ export async function changeAll(
   throwAll(errors);
 }
 
-/** Some of the changes failed. The others are still applied. */
+/** Thrown when some of the changes failed. The others are still applied. */
 export class PartialUpdateError extends PlainError {
   override name = "PartialUpdateError";
 }

@@ -64,7 +64,10 @@ const hasSelector = ({ selector = {} }: Spec): boolean => Object.keys(selector).
 
 const hasNodePorts = ({ type }: Spec): boolean => type === "NodePort" || type === "LoadBalancer";
 
-/** A port that has kept its name keeps its node port, too, even if its number has changed. */
+/**
+ * Gives ports without a node port the one that they had before the update. A port that has kept its
+ * name keeps its node port, too, even if its number has changed.
+ */
 function keepNodePorts(spec: Spec, before: Spec): void {
   const now = new Set(listNodePorts(spec));
   const allocated = new Map(

@@ -52,7 +52,10 @@ export function validateHandlers(
   }
 }
 
-/** A hook that sleeps longer than the pod's grace period would be killed before it finishes. */
+/**
+ * Validates the duration of a sleep hook. A hook that sleeps longer than the pod's grace period
+ * would be killed before it finishes.
+ */
 function validateSleep(
   seconds: number,
   graceSeconds: Int64 | undefined,
