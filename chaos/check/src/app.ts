@@ -68,6 +68,8 @@ export interface AppDeps extends BaseDeps {
   printErr: (text: string) => void;
   /** The environment of the built-in kubectl, which reads the manifests. */
   kubectl: Environment;
+  /** The user's environment variables. */
+  variables: Readonly<Record<string, string>>;
   install: Install;
   signal: AbortSignal;
 }
@@ -110,7 +112,7 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
   }
 
   const objects = await readManifests(
-    { path: path ?? "", namespace, release: name, helmArgs },
+    { path: path ?? "", namespace, release: name, helmArgs, variables: deps.variables },
     deps.kubectl,
   );
   const input = { name, config, objects, prerequisites: [] };

@@ -97,6 +97,7 @@ function buildDeps(context: Context): AppDeps {
     print: (text) => context.print(escapeUnprintable(text)),
     printErr,
     kubectl: nodeEnvironment({ ...base, home: hostEnv.home, kubeconfig: undefined, editor: "" }),
+    variables: hostEnv.variables,
     install: getOwnInstall(hostEnv),
   };
 }

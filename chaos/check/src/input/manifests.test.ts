@@ -30,13 +30,19 @@ async function build(t: TestContext, script?: string) {
     editor: "",
   });
   const source = { path, namespace: "default", release: "app", helmArgs: [], kubectlBinary };
-  const objects = await readManifests(source, builtIn);
+  const variables = { GIT_ALLOW_PROTOCOL: "file:ssh", OWNER: "ada" };
+  const objects = await readManifests({ ...source, variables }, builtIn);
   return objects.map(({ metadata }) => metadata.name);
 }
 
 test("an installed kubectl builds the kustomization", async (t) => {
   const script = `test -f "$2/kustomization.yaml" && echo "${formatConfigMap("real-$1")}"`;
   assert.deepEqual(await build(t, script), ["real-kustomize"]);
+});
+
+test("kubectl has the user's variables, but its git may only use HTTPS", async (t) => {
+  const script = `echo "${formatConfigMap("$OWNER-$GIT_ALLOW_PROTOCOL")}"`;
+  assert.deepEqual(await build(t, script), ["ada-https"]);
 });
 
 test("without kubectl, the built-in one builds it", async (t) => {

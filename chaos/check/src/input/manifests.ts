@@ -24,6 +24,8 @@ export interface Source {
   helmArgs: readonly string[];
   /** The binary that builds a kustomization. Defaults to the kubectl on the PATH. */
   kubectlBinary?: string;
+  /** The environment variables of that binary. */
+  variables?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -66,13 +68,16 @@ async function render(source: Source, kubectl: Environment) {
 
 /** Runs `kubectl kustomize`. The built-in kubectl lacks some fields, so it is only the fallback. */
 async function buildKustomization(
-  { path, kubectlBinary = "kubectl" }: Source,
+  { path, kubectlBinary = "kubectl", variables }: Source,
   builtIn: Environment,
 ) {
   // kubectl could mistake a relative path for a flag or a Git repository.
   const argv = [kubectlBinary, "kustomize", resolve(path)];
+  // kustomize passes the `ref` of a remote base to git, which may read it as an option. With the
+  // other transports, "?ref=--upload-pack=COMMAND" would run a command here or on an SSH server.
+  const env = { ...variables, GIT_ALLOW_PROTOCOL: "https" };
   try {
-    const text = await run(argv, { timeoutMs: RENDER_TIMEOUT_MS, signal: builtIn.signal });
+    const text = await run(argv, { env, timeoutMs: RENDER_TIMEOUT_MS, signal: builtIn.signal });
     return [{ source: path, text }];
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
