@@ -138,7 +138,11 @@ async function readApplication(path: string): Promise<void> {
   const kubectlBinary = "/nonexistent/kubectl";
   const source = { path, namespace: "default", release: "app", helmArgs: [], kubectlBinary };
   const kinds = BUILTIN_RESOURCES.map((kind) => ({ ...kind, verbs: [] }));
-  const objects = assignNamespaces(await readManifests(source, KUBECTL), kinds as never, "default");
+  const objects = assignNamespaces(
+    await readManifests({ ...source, variables: {} }, KUBECTL),
+    kinds as never,
+    "default",
+  );
   relocate(objects, { namespaces: new Map([["default", "copy"]]), hostPrefix: "copy" });
 }
 

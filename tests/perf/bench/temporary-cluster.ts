@@ -1,4 +1,4 @@
-// Measures the time that a temporary cluster adds to `flotilla check`: its creation and its deletion.
+// Measures the time that a temporary cluster adds to `flotilla check`: its creation and deletion.
 // The reference is `flotilla up` and `flotilla down` of a cluster with the same nodes.
 //   npm run bench -- temporary-cluster [RUNS]
 import { createContext, readHostEnvironment } from "@flotilla/cli";

@@ -24,8 +24,8 @@ export interface Source {
   helmArgs: readonly string[];
   /** The binary that builds a kustomization. Defaults to the kubectl on the PATH. */
   kubectlBinary?: string;
-  /** The environment variables of that binary. */
-  variables?: Readonly<Record<string, string>>;
+  /** The complete environment of the kubectl that builds a kustomization. */
+  variables: Readonly<Record<string, string>>;
 }
 
 /**

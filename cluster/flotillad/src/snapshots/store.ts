@@ -303,8 +303,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Returns the names of the store's subdirectories. Files are ignored, because a user may have
-   * exported a snapshot into this directory.
+   * Returns the names of the directories that hold snapshots. Files are ignored, because a user may
+   * have exported a snapshot next to them.
    */
   private directories(): string[] {
     const entries =
