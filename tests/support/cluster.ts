@@ -80,6 +80,22 @@ export class TestCluster {
   }
 
   /**
+   * Puts the state directory on an overlay, as it is in a container without a volume. Must be
+   * called before `up`, and requires root.
+   */
+  async useOverlay(): Promise<void> {
+    const layers = ["lowerdir", "upperdir", "workdir"].map((name) => {
+      const directory = join(this.home, name);
+      mkdirSync(directory);
+      if (this.uid !== undefined) chownSync(directory, this.uid, this.uid);
+      return `${name}=${directory}`;
+    });
+    mkdirSync(this.stateDir);
+    await ok("mount", ["-t", "overlay", "-o", layers.join(","), "overlay", this.stateDir]);
+    this.hasOwnDisk = true;
+  }
+
+  /**
    * Gives the running cluster four times the default CPU weight. Otherwise all of its processes
    * together weigh as much as one browser of another test, which has its own session and so ignores
    * niceness (see autogroups in sched(7)). Does nothing without a CPU cgroup.

@@ -39,6 +39,20 @@ test("a mount in /usr/bin fails the start, with the reason", { skip }, async (t)
   assert.match(stderr, /nothing may be mounted below \/usr\/bin/);
 });
 
+test("with the state directory on an overlay, a node can add CNI plugins", { skip }, async (t) => {
+  const cluster = new TestCluster("overlay-state", uid);
+  t.after(() => cluster.destroy());
+  await cluster.useOverlay();
+  await cluster.flotilla(["up", "--runtime=process", "--control-planes=1", "--workers=0"]);
+
+  await cluster.flotilla(["ssh", "cp1"], {
+    stdin: "test -x /opt/cni/bin/host-local && touch /opt/cni/bin/canary",
+  });
+  // This proves that the node's overlays have no writable layer.
+  const { stderr } = await cluster.tryFlotilla(["ssh", "cp1"], { stdin: "touch /usr/canary" });
+  assert.match(stderr, /Read-only file system/);
+});
+
 describe("with a mount below /usr, and pasta instead of slirp4netns", {
   concurrency: 1,
   skip,

@@ -4,7 +4,7 @@ import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync 
 import { dirname, join } from "node:path";
 import { FLOTILLA_PATHS, NODE_INSTALL } from "@flotilla/cluster-spec";
 import { getCommandsDir } from "@flotilla/cluster-spec/manifests/index.ts";
-import type { NodeMount, RootFileSystem } from "@flotilla/rpc/node";
+import type { BaseDirectory, NodeMount, RootFileSystem } from "@flotilla/rpc/node";
 import { CNI_BIN, listCniLayers } from "./cni-plugins.ts";
 import type { NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
@@ -75,13 +75,14 @@ export function describeRoot(context: NodeContext): RootFileSystem {
   const { layout, node } = context;
   const links = readBaseLinks();
   const directories = BASE_DIRECTORIES.filter((path) => !(path in links) && existsSync(path));
-  const base = directories.map((path) => ({
+  const base: BaseDirectory[] = directories.map((path) => ({
     path,
     layers: [getToolsLayer(context) + path, path].filter(existsSync),
   }));
 
   const cniLayers = listCniLayers(context.cniBinDir);
-  if (cniLayers.length > 0) base.push({ path: CNI_BIN, layers: cniLayers });
+  // flotillad writes containerd's plugin to this directory, and CNI installers add theirs.
+  if (cniLayers.length > 0) base.push({ path: CNI_BIN, layers: cniLayers, mustBeWritable: true });
 
   return {
     base,

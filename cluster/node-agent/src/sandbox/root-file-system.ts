@@ -6,6 +6,8 @@
 // 3. Mount points are looked up inside the new root, so a symlink of the node can't lead out of it.
 
 import {
+  constants,
+  copyFileSync,
   existsSync,
   fstatSync,
   lstatSync,
@@ -194,7 +196,8 @@ const listSubdirectories = ({ path, layers }: BaseDirectory): BaseDirectory[] =>
  * so on the host, the node's directory has the files that the node has changed at their usual
  * paths.
  */
-function mountBase(root: string, { path, layers }: BaseDirectory, log: Logger): string {
+function mountBase(root: string, base: BaseDirectory, log: Logger): string {
+  const { path, layers } = base;
   const writable = {
     upper: root + path,
     work: join(root, OVERLAY_WORK, path.slice(1).replaceAll("/", "-")),
@@ -206,13 +209,32 @@ function mountBase(root: string, { path, layers }: BaseDirectory, log: Logger): 
   try {
     mountOverlay(writable.upper, layers, writable, options);
   } catch (error) {
-    // Some file systems, such as a container's own overlay, can't hold a writable layer. The node
-    // still needs the layer with its tools.
-    if (!hasErrorCode(error, "EINVAL") || layers.length < 2) throw error;
-    mountOverlay(writable.upper, layers, undefined, options);
-    log.warn("a directory is read-only, because it can't have a writable layer", { path });
+    // Some file systems, such as a container's own overlay, can't hold a writable layer.
+    if (!hasErrorCode(error, "EINVAL")) throw error;
+
+    if (base.mustBeWritable) {
+      for (const layer of layers) copyMissingFiles(layer, writable.upper);
+    } else if (layers.length > 1) {
+      // The node still needs the layer with its tools.
+      mountOverlay(writable.upper, layers, undefined, options);
+      log.warn("a directory is read-only, because it can't have a writable layer", { path });
+    } else {
+      throw error;
+    }
   }
   return writable.upper;
+}
+
+/** Copies a directory's files, but replaces nothing, and follows no symlink in the destination. */
+function copyMissingFiles(source: string, destination: string): void {
+  for (const name of readdirSync(source)) {
+    if (!statSync(join(source, name), { throwIfNoEntry: false })?.isFile()) continue;
+    try {
+      copyFileSync(join(source, name), join(destination, name), constants.COPYFILE_EXCL);
+    } catch (error) {
+      if (!hasErrorCode(error, "EEXIST")) throw error;
+    }
+  }
 }
 
 /**

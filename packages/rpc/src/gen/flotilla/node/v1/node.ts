@@ -63,6 +63,7 @@ export interface RootFileSystem_LinksEntry {
 export interface BaseDirectory {
   path: string;
   layers: string[];
+  mustBeWritable?: boolean | undefined;
 }
 
 export interface NodeMount {
@@ -890,7 +891,7 @@ export const RootFileSystem_LinksEntry: MessageFns<RootFileSystem_LinksEntry> = 
 };
 
 function createBaseBaseDirectory(): BaseDirectory {
-  return { path: "", layers: [] };
+  return { path: "", layers: [], mustBeWritable: undefined };
 }
 
 export const BaseDirectory: MessageFns<BaseDirectory> = {
@@ -900,6 +901,9 @@ export const BaseDirectory: MessageFns<BaseDirectory> = {
     }
     for (const v of message.layers) {
       writer.uint32(18).string(v!);
+    }
+    if (message.mustBeWritable !== undefined) {
+      writer.uint32(24).bool(message.mustBeWritable);
     }
     return writer;
   },
@@ -928,6 +932,14 @@ export const BaseDirectory: MessageFns<BaseDirectory> = {
             message.layers.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.mustBeWritable = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -947,6 +959,7 @@ export const BaseDirectory: MessageFns<BaseDirectory> = {
     const message = createBaseBaseDirectory();
     message.path = object.path ?? "";
     message.layers = object.layers?.map((e) => e) || [];
+    message.mustBeWritable = object.mustBeWritable ?? undefined;
     return message;
   },
 };
