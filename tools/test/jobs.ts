@@ -28,7 +28,7 @@ export const isSlow = (file: string) => SLOW_DIRECTORY.test(file) || SLOW_FILES.
 /** These tests start servers. */
 const INTEGRATION = /\/integration\//;
 /** These tests run in virtual time, so they can wait for a CPU as long as necessary. */
-const SIMULATION = /\/simulation\//;
+const SIMULATION = /\/simulation\/|^tests\/e2e\/drills\/sample\./;
 /** These take longest among their kind. If they started last, they would end up running alone. */
 const LONGEST = /^(learn\/playground\/src\/browser\.test|services\/kubelet\/)/;
 /** With more quick files per process, the last process would run alone for a long time. */
@@ -124,9 +124,16 @@ const LARGE = [
   "tests/e2e/cluster/transcripts.test.ts",
   "tests/e2e/cluster/process-cluster.test.ts",
 ];
+/** These compare timings with a recording. They start last, when few other tests are left. */
+const TIMED = ["tests/e2e/failures/smoke.test.ts"];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
 const NO_CLUSTER =
   /^tests\/(e2e\/cluster\/etcd-|e2e\/drills\/s|(e2e\/(browsers|envtest|getting-started)|packaging\/(image|packages))\/smoke)/;
+
+function getEndToEndKind(file: string): Job["kind"] {
+  if (SIMULATION.test(file)) return "simulation";
+  return NO_CLUSTER.test(file) ? "default" : "cluster";
+}
 
 function getTimeoutSeconds(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
@@ -145,13 +152,14 @@ export function planJobs(stage: string, files: string[], failFast: boolean): Job
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [
       ...LARGE.filter((file) => files.includes(file)),
-      ...files.filter((file) => !LARGE.includes(file)),
+      ...files.filter((file) => !LARGE.includes(file) && !TIMED.includes(file)),
+      ...TIMED.filter((file) => files.includes(file)),
     ];
     return sorted.map((file) => ({
       stage,
       files: [file],
       timeoutSeconds: getTimeoutSeconds(file),
-      kind: NO_CLUSTER.test(file) ? "default" : "cluster",
+      kind: getEndToEndKind(file),
     }));
   }
   return groupFiles(files).map((group) => {

@@ -28,6 +28,7 @@ const STAGES = [...Object.keys(CHECKS), "architecture", "unit", "e2e"];
 const USAGE = `Usage:
   npm test                        tier 1: types, lint, unit tests, short simulations and one cluster
   npm test -- --tier 2            integration, browser and cluster tests, and the suites' smoke tests
+  npm test -- --tier all          both tiers at once, which is faster than one after the other
   npm test -- PATH...             the quick tests in these directories, or these test files
   npm test -- --changed           the tests that the changes since main affect
   npm test -- --only STAGE,...    some stages: ${STAGES.join(", ")}
@@ -98,7 +99,8 @@ function parseList(kind: string, text: string, known: string[]): string[] {
 function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): Plan {
   const paths = positionals.map((path) => relative(ROOT, resolve(path)));
   const isPartial = paths.length > 0 || values.changed === true;
-  if (![undefined, "1", "2"].includes(values.tier)) exitWithUsage("--tier must be 1 or 2");
+  const tier = values.tier ?? "1";
+  if (!["1", "2", "all"].includes(tier)) exitWithUsage("--tier must be 1, 2 or all");
   if (values.tier !== undefined && (isPartial || values.suite !== undefined)) {
     exitWithUsage("--tier can't be combined with --suite, --changed or paths");
   }
@@ -116,12 +118,11 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
   }
 
   const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
-  const tier = values.tier === "2" ? 2 : 1;
-  const selected = isPartial ? selectTests(paths, values.changed === true) : listTier(tier);
+  const selected = isPartial ? selectTests(paths, values.changed === true) : selectTier(tier);
 
   // Clusters run the bundles, which must be as new as the sources.
   const isNeeded = (check: string) =>
-    (!isPartial && tier === 1) || (check === "build" && selected.e2e.length > 0);
+    (!isPartial && tier !== "2") || (check === "build" && selected.e2e.length > 0);
   return {
     checks: Object.keys(CHECKS).filter((check) => only?.includes(check) ?? isNeeded(check)),
     tests: new Map(
@@ -130,6 +131,11 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
       ),
     ),
   };
+}
+
+function selectTier(tier: string): TestFiles {
+  if (tier === "all") return listTests();
+  return listTier(tier === "1" ? 1 : 2);
 }
 
 function planSuites(suites: string[], resume: boolean): Plan {

@@ -177,15 +177,17 @@ export async function runJobs(
   for (const signal of signals) process.once(signal, forwardSignal);
 
   let isIdle = false;
+  const isPending = (kind: Job["kind"]) => pending.some((job) => job.kind === kind);
   const canStart = ({ kind }: Job) => {
-    if (kind === "simulation") return count("simulation") < cpuCount;
-    if (kind === "cluster" && count("cluster") >= MAX_CLUSTERS) return false;
-    if (
-      kind === "browser" &&
-      [...pending, ...running.keys()].some((job) => job.kind === "cluster")
-    ) {
-      return false;
+    // Clusters are the critical path, so they only wait for each other.
+    if (kind === "cluster") return count("cluster") < MAX_CLUSTERS;
+    if (kind === "simulation") {
+      // Simulations are saved for the CPU time that the last clusters leave idle.
+      const isTooEarly = isPending("cluster") && isPending("default");
+      return !isTooEarly && count("simulation") < cpuCount;
     }
+    if (kind === "browser" && (isPending("cluster") || count("cluster") > 0)) return false;
+
     const foreground = running.size - count("simulation");
     return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
   };
