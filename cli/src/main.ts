@@ -13,7 +13,10 @@ const { env } = process;
 
 exitOnUncaughtError();
 
-/** Runs the command line in Docker, if the only cluster is there. */
+/**
+ * Runs the command line in Docker, if the only cluster is there. Resolves to the exit code, or to
+ * undefined if the command must run on this host.
+ */
 async function inDocker(): Promise<number | undefined> {
   if (
     isHostCommand(process.argv[2]) ||

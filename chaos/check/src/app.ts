@@ -200,7 +200,8 @@ export async function checkOnCluster(
   const kinds = await createPrerequisites(prerequisites, cluster, deps);
   const objects = assignNamespaces(written, kinds, options.namespace ?? "default");
 
-  // Each experiment follows the logs of its pods, which would use up one client's connections.
+  // Each experiment gets its own client. It follows the logs of its pods, which would use up the
+  // connections of a shared one.
   const runExperiment: CheckDeps["runExperiment"] = async (experiment, text, signal) => {
     const own = connect();
     const quiet = { print() {}, showInDashboard() {} };

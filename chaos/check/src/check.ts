@@ -86,7 +86,7 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
   }
 }
 
-/** The steps of `runCheck`, in order, and what they have found so far. */
+/** Implements the steps of `runCheck`, in order, and holds what they have found so far. */
 class Check {
   private readonly input: CheckInput;
   private readonly deps: CheckDeps;
@@ -125,6 +125,10 @@ class Check {
     return this.recorder.start(nodes, this.finished.signal);
   }
 
+  /**
+   * Deploys the main copy, and learns how the application behaves. If either fails, the error
+   * includes a diagnosis of the copy.
+   */
   async deployAndLearn(): Promise<{ copy: Copy; behavior: Behavior }> {
     const { objects, config, timeoutMs, controlSocket } = this.input;
     const diagnose = async (message: string, { placement }: Pick<Copy, "placement">) =>
@@ -190,6 +194,7 @@ class Check {
     return scenarios;
   }
 
+  /** Runs the scenarios, and keeps their results and findings, even if it is interrupted. */
   async runScenarios(
     scenarios: readonly Scenario[],
     copy: Copy,
@@ -213,6 +218,7 @@ class Check {
     }
   }
 
+  /** Repeats scenarios with the findings' patches, to test whether the patches work. */
   proveFixes(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
     return proveFixes(this.findings, scenarios, this.input.objects, {
       onRound: (findings) =>

@@ -102,7 +102,10 @@ function buildDeps(context: Context): AppDeps {
   };
 }
 
-/** @throws UsageError */
+/**
+ * Checks that the options name an application, fit together, and refer to files that exist.
+ * @throws UsageError if they don't
+ */
 function validateOptions({
   path,
   namespace,
@@ -144,6 +147,7 @@ async function findSource(
   });
 }
 
+/** Creates the temporary cluster for a check, with the images that the check needs. */
 function createCluster(
   context: Context,
   { upstream: source, loadImage, keep, allowEgress }: CheckOptions,

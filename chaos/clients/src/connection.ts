@@ -24,6 +24,7 @@ export interface Result {
 /** A connection to the system under test. It is closed after the first error. */
 export interface Connection {
   /**
+   * Performs one operation on the server, and resolves to its result.
    * @throws RejectedError if the operation certainly had no effect. After any other error, its
    *   outcome is unknown
    */
@@ -88,7 +89,7 @@ export function routeRequest(address: string, { replica, port }: Request): URL {
   return url;
 }
 
-/** Whether a `read` returns a list. */
+/** Returns whether a `read` returns a list in this model. */
 export const hasElements = (model: ModelName): boolean => model === "set" || model === "queue";
 
 /** The value that stands for corrupt data. No client writes it, so it is reported as unexpected. */
@@ -100,7 +101,9 @@ export const toInteger = (stored: unknown): number =>
 export const toIntegerOrNull = (stored: unknown): number | null =>
   stored === null || stored === undefined ? null : toInteger(stored);
 
-/** The value that an operation writes and, for a compare-and-swap, the one that it expects. */
+/**
+ * Returns the value that an operation writes and, for a compare-and-swap, the one that it expects.
+ */
 export function getOperands({ value }: Invocation): { written: string; expected: string } {
   return Array.isArray(value)
     ? { written: String(value[1]), expected: String(value[0]) }

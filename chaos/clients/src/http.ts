@@ -76,6 +76,7 @@ async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
 }
 
 /**
+ * Extracts the value that a read has returned from a JSON response body.
  * @throws Error if the response has another shape. That is more likely a wrong `valueField` than
  *   lost data, so it isn't a result
  */

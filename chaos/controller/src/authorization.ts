@@ -187,7 +187,7 @@ export const POLICIES: readonly ValidatingAdmissionPolicy[] = [
   WORKFLOW_NODE_POLICY,
 ];
 
-/** The binding that enforces the policy with this name. */
+/** Builds the binding that enforces the policy with this name. */
 export const buildPolicyBinding = (name: string): ValidatingAdmissionPolicyBinding => ({
   apiVersion: "admissionregistration.k8s.io/v1",
   kind: "ValidatingAdmissionPolicyBinding",

@@ -4,8 +4,8 @@ import { desiredState } from "./lifecycle.ts";
 import type { ChaosObject, WorkflowObject } from "./types.ts";
 
 /**
- * Whether a fault is finished: it was instantaneous, it has expired and been healed, or it found no
- * target.
+ * Returns whether a fault is finished: it was instantaneous, it has expired and been healed, or it
+ * found no target.
  */
 export function isFaultFinished(kind: string, object: Stored<ChaosObject>, nowMs: number): boolean {
   const { status, spec } = object;

@@ -48,7 +48,7 @@ export function desiredState(
 export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean =>
   metadata.annotations?.[PAUSE] === "true";
 
-/** Whether the finalizer of a deleted object can be removed. */
+/** Returns whether the finalizer of a deleted object can be removed. */
 export const canRemoveFinalizer = (
   { metadata, status }: ChaosObject,
   { isInstant }: { isInstant: boolean },

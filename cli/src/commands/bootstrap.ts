@@ -15,7 +15,7 @@ const COMMANDS = {
 
 const HOSTS = "hosts";
 
-/** Whether a command applies to this host itself rather than to a cluster on it. */
+/** Returns whether a command applies to this host itself rather than to a cluster on it. */
 export const isHostCommand = (name: string | undefined): boolean =>
   name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
 

@@ -55,7 +55,7 @@ function memberFile(name: string, options: MemberOptions, federation: string): s
   );
 }
 
-/** The options that locate a member cluster, as in karmadactl. */
+/** Adds the options that locate a member cluster, as in karmadactl. */
 const memberOptions = (command: Command): Command =>
   common(command)
     .option(

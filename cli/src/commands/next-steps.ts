@@ -75,7 +75,10 @@ interface BlankNodes extends Pick<StartedCluster, "name" | "selectionFlags" | "p
   upstream: string | undefined;
 }
 
-/** Like `nextSteps`, for nodes that wait for `kubeadm init`. */
+/**
+ * Returns the instructions that `up` prints instead of `nextSteps` for nodes that wait for `kubeadm
+ * init`.
+ */
 export function kubeadmSteps(
   { name, selectionFlags, nodes, page, upstream }: BlankNodes,
   command: string,

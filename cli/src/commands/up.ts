@@ -101,6 +101,10 @@ async function upWithConsent(
   }
 }
 
+/**
+ * Has flotillad create, clone or update the cluster, adds the cluster to the kubeconfig, and prints
+ * the result.
+ */
 async function createOrUpdate(
   context: Context,
   target: Settings,
@@ -132,7 +136,7 @@ async function createOrUpdate(
     noteOtherBuild(context, target);
   }
 
-  // This reads the settings again, since they depend on which clusters still exist.
+  // `withControl` reads the settings again, since they depend on which clusters still exist.
   await withControl(
     context,
     options,
@@ -158,6 +162,7 @@ async function createOrUpdate(
         const { config } = await control.call(ControlService.status, {});
         if (!config?.blank) throw error;
       });
+      // Blank nodes have no kubeconfig until the user runs kubeadm.
       if (!kubeconfig) return printBlankNodes(context, control, settings);
 
       const file = await addContext(context, settings, kubeconfig.yaml, selection);

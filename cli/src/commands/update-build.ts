@@ -18,7 +18,7 @@ export function noteOtherBuild(context: Context, settings: Settings): void {
   );
 }
 
-/** If a cluster has another build than this command, stops it, and replaces its build. */
+/** Stops a cluster and replaces its build, if that build differs from this command's. */
 export async function updateBuild(context: Context, settings: Settings): Promise<void> {
   const { hostEnv, clock } = context;
   if (!hasOtherBuild(settings, hostEnv)) return;

@@ -27,7 +27,9 @@ export interface ExportDeps {
   proxies: readonly string[];
 }
 
-/** Whether there is anything to export. A failed `flotilla up` leaves only flotillad's log. */
+/**
+ * Returns whether there is anything to export. A failed `flotilla up` leaves only flotillad's log.
+ */
 export const hasClusterFiles = (stateDir: string): boolean =>
   existsSync(stateDir) && readOwnership(stateDir, CLUSTER_DIRECTORY) === "owned";
 

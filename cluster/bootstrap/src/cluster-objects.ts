@@ -55,7 +55,7 @@ export const BOOTSTRAP_PERMISSIONS = [
   ROTATION_BINDING,
 ];
 
-/** The KubeletConfiguration shared by all nodes, as kubeadm writes it. */
+/** Returns the KubeletConfiguration shared by all nodes, as kubeadm writes it. */
 export const kubeletConfiguration = (spec: ClusterSpec): string =>
   stringify({
     apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -80,8 +80,8 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
   });
 
 /**
- * The kubelet's failover flags as configuration fields, so that upstream kubelets that join get
- * them too.
+ * Returns the kubelet's failover flags as configuration fields, so that upstream kubelets that join
+ * get them too.
  */
 function nodeTimeouts(spec: ClusterSpec): object {
   const { "node-lease-duration-seconds": lease, "node-status-update-frequency": frequency } =

@@ -39,7 +39,7 @@ export interface Machine {
   /** Tells the user where the kubelet's log is. */
   readonly kubeletLogHint: string;
 
-  /** The preflight checks for every node. */
+  /** Returns the preflight checks for every node. */
   listChecks(node: string): Check[];
   /** Claims the machine for a node. Must be called before anything is written. */
   claim(node: string, role: Role): Promise<void>;

@@ -30,7 +30,7 @@ export interface DiscoveredCluster {
 }
 
 /**
- * Token-based discovery: fetches cluster-info without TLS verification and checks its JWS
+ * Performs token-based discovery: fetches cluster-info without TLS verification and checks its JWS
  * signature, which only a holder of the token can produce. The CA hash protects against other
  * holders of the token.
  * @throws Error with kubeadm's message

@@ -67,8 +67,8 @@ export const addLearner = (
   );
 
 /**
- * Whether etcd has refused a membership change only for now. etcd accepts one new member at a time,
- * and none while a member is down.
+ * Returns whether etcd has refused a membership change only for now. etcd accepts one new member at
+ * a time, and none while a member is down.
  */
 const isBusy = (error: unknown): boolean =>
   error instanceof RpcError &&

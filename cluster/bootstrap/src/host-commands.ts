@@ -29,7 +29,7 @@ export function runHostCommand(
   return runCommand(hostCommands(deps), argv, deps.terminal);
 }
 
-/** The commands that turn hosts into nodes of a cluster. */
+/** Creates the commands that turn hosts into nodes of a cluster. */
 export function hostCommands(hostDeps: HostDeps): Command {
   const deps = onHost(hostDeps);
   const program = new Command(deps.program);

@@ -179,7 +179,7 @@ async function createToken(
   ]);
 }
 
-/** The kubeconfig for the public cluster-info ConfigMap. */
+/** Returns the kubeconfig for the public cluster-info ConfigMap. */
 const publicKubeconfig = (spec: ClusterSpec): string =>
   clusterInfo(readFileSync(join(KUBERNETES, "admin.conf"), "utf8"), spec.loadBalancer);
 

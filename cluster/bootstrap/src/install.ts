@@ -15,8 +15,8 @@ import type { HostLayout } from "./layout.ts";
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * Where Flotilla is installed. The paths are the same on all hosts, because pods mount these
- * directories.
+ * Returns the paths at which Flotilla is installed. They are the same on all hosts, because pods
+ * mount these directories.
  */
 export const hostInstall = ({ installDir }: HostLayout): Install => ({
   node: join(installDir, "bin/node"),

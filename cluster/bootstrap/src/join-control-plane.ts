@@ -27,7 +27,7 @@ export function parseClusterSettings(
   };
 }
 
-/** Whether the cluster was created by Flotilla rather than kubeadm. */
+/** Returns whether the cluster was created by Flotilla rather than kubeadm. */
 export const isFlotillaCluster = (clusterConfiguration: string): boolean =>
   String(parse(clusterConfiguration)?.kubernetesVersion).includes("+flotilla.");
 

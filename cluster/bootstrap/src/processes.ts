@@ -70,8 +70,8 @@ const runtimeArgs = ({
 ];
 
 /**
- * The flags that kubeadm's packages set in the unit of the kubelet, and those for our own container
- * runtime.
+ * Returns the flags that kubeadm's packages set in the unit of the kubelet, and those for our own
+ * container runtime.
  */
 const kubeletArgs = ({
   host,

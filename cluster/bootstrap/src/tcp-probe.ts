@@ -6,7 +6,7 @@ import { connect } from "node:net";
  */
 const TIMEOUT_MS = 2_000;
 
-/** Whether this address accepts TCP connections within two seconds. */
+/** Returns whether this address accepts TCP connections within two seconds. */
 export function isTcpReachable(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: TIMEOUT_MS });

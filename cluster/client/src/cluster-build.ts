@@ -28,7 +28,7 @@ export const getOwnInstall = (hostEnv: HostEnvironment): Install => ({
   path: hostEnv.path,
 });
 
-/** Whether a cluster exists, and runs another build than this command. */
+/** Returns whether a cluster exists, and runs another build than this command. */
 export function hasOtherBuild({ stateDir }: Settings, hostEnv: HostEnvironment): boolean {
   const own = getOwnBuild(hostEnv);
   return !isInImage(own) && isCluster(stateDir) && !isCopyOf(own, stateDir);

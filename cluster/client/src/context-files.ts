@@ -153,7 +153,9 @@ function removeContext(config: KubeconfigText, name: string): void {
   }
 }
 
-/** Whether two kubeconfigs have a cluster of this name with the same certificate authority. */
+/**
+ * Returns whether two kubeconfigs have a cluster of this name with the same certificate authority.
+ */
 export function hasSameCa(a: KubeconfigText, b: KubeconfigText, name: string): boolean {
   const getCa = (config: KubeconfigText) =>
     config.get("cluster", name)?.["certificate-authority-data"];

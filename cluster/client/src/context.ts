@@ -76,13 +76,16 @@ const HOST_SOCKET = "/run/flotilla/control.sock";
 const HOST_STATE_DIR = "/var/lib/flotilla/cluster";
 const HOST_NODE_FILE = "/var/lib/flotilla/node.json";
 
-/** Whether the settings refer to a multi-host cluster rather than a `flotilla up` cluster. */
+/**
+ * Returns whether the settings refer to a multi-host cluster rather than a `flotilla up` cluster.
+ */
 export const isMultiHost = ({ stateDir }: Settings): boolean =>
   stateDir === HOST_STATE_DIR || stateDir === realPath(HOST_STATE_DIR);
 
 /**
- * Whether a command is meant for this host's multi-host cluster. On a control plane host set up by
- * `flotilla init` or `join`, its cluster is the default. `flotilla up` clusters need --name there.
+ * Returns whether a command is meant for this host's multi-host cluster. On a control plane host
+ * set up by `flotilla init` or `join`, its cluster is the default. `flotilla up` clusters need
+ * --name there.
  */
 export async function targetsHostCluster(
   options: CommonOptions,
@@ -94,7 +97,7 @@ export async function targetsHostCluster(
   );
 }
 
-/** Like `withControl`, for the multi-host cluster that this host belongs to. */
+/** Runs `action` with a connection to the multi-host cluster that this host belongs to. */
 async function withHostControl<T>(
   context: Context,
   found: Settings,

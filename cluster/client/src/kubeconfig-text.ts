@@ -28,7 +28,10 @@ const isNamed = (item: unknown, name: string): item is Entry =>
 export class KubeconfigText {
   private readonly editor: YamlEditor;
 
-  /** @throws Error if the text isn't a kubeconfig */
+  /**
+   * Parses the text of a kubeconfig file.
+   * @throws Error if the text isn't a kubeconfig
+   */
   constructor(text: string) {
     this.editor = new YamlEditor(text);
     const kind = this.editor.fields["kind"];
@@ -40,12 +43,12 @@ export class KubeconfigText {
     return this.editor.text;
   }
 
-  /** The name of the current context, or "" if the file selects none. */
+  /** Returns the name of the current context, or "" if the file selects none. */
   get currentContext(): string {
     return toText(this.editor.fields["current-context"]);
   }
 
-  /** The names of the contexts that have a `ContextRecord`. */
+  /** Returns the names of the contexts that have a `ContextRecord`. */
   get recordedContexts(): string[] {
     const items = this.editor.getList("contexts").filter(isEntry);
     return items.map((item) => toText(item["name"])).filter((name) => this.getRecord(name));
@@ -62,7 +65,7 @@ export class KubeconfigText {
     return isEntry(item[kind]) ? item[kind] : {};
   }
 
-  /** Whether there is a cluster, a user or a context of this name. */
+  /** Returns whether there is a cluster, a user or a context of this name. */
   has(name: string): boolean {
     return KINDS.some((kind) => this.get(kind, name));
   }

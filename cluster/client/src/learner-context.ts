@@ -47,7 +47,7 @@ function describeProblem(settings: Settings, hostEnv: HostEnvironment): string |
   return `${cause}, so your kubectl commands would not go to the cluster "${settings.name}". To use that cluster, run: ${remedy}`;
 }
 
-/** Whether the context with the cluster's name really has the cluster's address and CA. */
+/** Returns whether the context with the cluster's name really has the cluster's address and CA. */
 function leadsToCluster(files: readonly string[], settings: Settings): boolean {
   const name = getContextName(settings);
   const contextFile = findContextFile(files, name);

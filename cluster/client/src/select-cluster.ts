@@ -8,8 +8,8 @@ import { currentContextIn } from "./kubeconfig-file.ts";
 export const DEFAULT_NAME = "flotilla";
 
 /**
- * Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory
- * without one.
+ * Returns whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a
+ * directory without one.
  */
 export function isCluster(directory: string): boolean {
   if (!["cluster.json", "nodes"].some((name) => existsSync(join(directory, name)))) return false;

@@ -37,7 +37,10 @@ export class YamlEditor {
   private source: string;
   private parsed: ReturnType<typeof parseMapping>;
 
-  /** @throws Error if the text is neither empty nor a mapping */
+  /**
+   * Parses a YAML or JSON text.
+   * @throws Error if the text is neither empty nor a mapping
+   */
   constructor(text: string) {
     this.byteOrderMark = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : "";
     this.newline = text.includes("\r\n") ? "\r\n" : "\n";

@@ -37,8 +37,8 @@ export interface FaultBackend {
    */
   act(action: LifecycleAction, target: string): Promise<RunActionReply>;
   /**
-   * Called before an interactive fault, so that the dashboard can poll faster and record the
-   * fault's first effects.
+   * Announces an interactive fault before it is injected, so that the dashboard can poll faster and
+   * record the fault's first effects.
    */
   beforeFault?(): void;
 }

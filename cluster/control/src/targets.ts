@@ -21,7 +21,7 @@ export interface Leaders {
   "kube-controller-manager"?: string;
 }
 
-/** Whether the component's replicas elect a leader. */
+/** Returns whether the component's replicas elect a leader. */
 export const hasLeaderElection = (component: string): component is keyof Leaders =>
   Object.values(LEADER_ALIASES).includes(component as keyof Leaders);
 

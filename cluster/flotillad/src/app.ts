@@ -161,7 +161,7 @@ export async function createFlotillad(
 }
 
 /**
- * Whether flotillad listens on all addresses, which is taken as the sign that it runs in a
+ * Returns whether flotillad listens on all addresses, which is taken as the sign that it runs in a
  * container.
  */
 const listensOnAllAddresses = ({ bindAddress }: FlotilladConfig): boolean =>

@@ -61,7 +61,7 @@ export class Agent {
     this.deps = deps;
   }
 
-  /** The agent's node, or undefined until the agent is configured. */
+  /** Returns the agent's node, or undefined until the agent is configured. */
   get node(): Node | undefined {
     return this.configured?.node;
   }

@@ -36,7 +36,10 @@ export class FrameCipher {
   private readonly sessions = new Map<string, Session>();
   private counter = 0;
 
-  /** @throws Error if the secret isn't KEY_BYTES long */
+  /**
+   * Starts a session with a random ID, and derives its key from the shared secret.
+   * @throws Error if the secret isn't KEY_BYTES long
+   */
   constructor(secret: Buffer, random: Random) {
     if (secret.length !== KEY_BYTES) {
       throw new Error(

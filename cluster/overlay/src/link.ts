@@ -11,7 +11,9 @@ export interface Link {
   close(): void;
 }
 
-/** Whether a host is directly reachable. Only the encrypted link supports hosts behind NAT. */
+/**
+ * Returns whether a host is directly reachable. Only the encrypted link supports hosts behind NAT.
+ */
 export const hasAddress = (peer: Peer): peer is Peer & { host: string } => peer.host !== undefined;
 
 export interface LinkConfig {

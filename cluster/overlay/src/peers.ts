@@ -46,7 +46,7 @@ export function getPeer({ spec, status }: Node): Peer | undefined {
   };
 }
 
-/** Whether the node has Flotilla's kubelet, and not upstream's. */
+/** Returns whether the node has Flotilla's kubelet, and not upstream's. */
 export const hasFlotillaKubelet = ({ status }: Node): boolean =>
   status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
 

@@ -43,7 +43,7 @@ export function parseInteger(text: string): number {
 export const DISCARD_HELP =
   "don't save an undo snapshot before objects, claims or files of nodes are erased";
 
-/** The parser of an option that can be repeated. */
+/** Appends a value to the earlier ones. It is the parser for options that can be repeated. */
 export const collect = (value: string, before: string[] = []): string[] => [...before, value];
 
 /** Adds the flags of all commands that create a temporary cluster. */

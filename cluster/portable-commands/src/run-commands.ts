@@ -66,8 +66,8 @@ export async function runCommands(
 }
 
 /**
- * Whether an error is a usage error. It compares names instead of using `instanceof`, because a
- * lazily imported command has its own copies of the error classes.
+ * Returns whether an error is a usage error. It compares names instead of using `instanceof`,
+ * because a lazily imported command has its own copies of the error classes.
  */
 function isUsageError({ name, usage }: Partial<ControlError>): boolean {
   return name === "UsageError" || name === "InvalidFaultError" || usage === true;

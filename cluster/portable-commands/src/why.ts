@@ -15,7 +15,7 @@ import { common } from "./common.ts";
 export interface WhyDeps {
   /** The locale of messages, such as "es_ES.UTF-8". */
   readonly locale: string | undefined;
-  /** Whether a drill is open, whose causes the command would give away. */
+  /** Returns whether a drill is open, whose causes the command would give away. */
   isLocked?(session: CommandSession): boolean;
   /** Runs `callback` with a connection to the API. */
   withApi<T>(session: CommandSession, callback: (deps: ExplainDeps) => Promise<T>): Promise<T>;

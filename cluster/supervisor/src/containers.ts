@@ -119,8 +119,8 @@ export class SystemContainers {
 }
 
 /**
- * Whether container `a` has replaced `b`. A static pod keeps its name when its manifest changes,
- * and upstream's kubelet keeps the old pod's containers for up to a minute.
+ * Returns whether container `a` has replaced `b`. A static pod keeps its name when its manifest
+ * changes, and upstream's kubelet keeps the old pod's containers for up to a minute.
  */
 function isNewer(a: ContainerInfo, b: ContainerInfo): boolean {
   if (a.podUid !== b.podUid) return a.createdAtNs > b.createdAtNs;

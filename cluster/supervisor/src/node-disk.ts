@@ -40,7 +40,10 @@ export class NodeDisk {
   private readonly directory: string;
   private readonly log: Logger;
 
-  /** Both paths must be absolute and free of symlinks. */
+  /**
+   * Creates a handle for a disk without mounting it. Both paths must be absolute and free of
+   * symlinks.
+   */
   constructor(image: string, directory: string, log: Logger) {
     this.image = image;
     this.directory = directory;
@@ -48,8 +51,8 @@ export class NodeDisk {
   }
 
   /**
-   * The disk's current state. A "failed" disk rejects all writes, after `cutPower` or after the
-   * host's disk was full.
+   * Returns the disk's current state. A "failed" disk rejects all writes, after `cutPower` or after
+   * the host's disk was full.
    */
   get state(): "missing" | "unmounted" | "mounted" | "failed" {
     if (!this.device()) return existsSync(this.image) ? "unmounted" : "missing";
@@ -148,7 +151,7 @@ export class NodeDisk {
     unlessErrorCode(["ENOTEMPTY", "EBUSY"], () => rmdirSync(this.directory));
   }
 
-  /** The loop device, if the disk is mounted. */
+  /** Returns the loop device, if the disk is mounted. */
   private device(): string | undefined {
     const device = loopDeviceAt(this.directory);
     return device?.image === this.image ? device.path : undefined;

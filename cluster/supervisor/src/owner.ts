@@ -6,8 +6,8 @@ import { PROCESS_GONE_OR_FOREIGN } from "@flotilla/process/proc.ts";
 const OWNER_VARIABLE = "FLOTILLA_PROCESS_RECORD";
 
 /**
- * The environment that labels a process with the file of its record. `flotilla down` finds it by
- * this label if the record is lost.
+ * Returns the environment that labels a process with the file of its record. `flotilla down` finds
+ * it by this label if the record is lost.
  */
 export const ownerLabel = (recordFile: string): Record<string, string> => ({
   [OWNER_VARIABLE]: recordFile,
@@ -39,13 +39,13 @@ function readLabel(pid: number): string | undefined {
     ?.slice(OWNER_VARIABLE.length + 1);
 }
 
-/** Whether a process is labeled with a record inside of `directory`. */
+/** Returns whether a process is labeled with a record inside of `directory`. */
 export const isLabeled = (pid: number, directory: string): boolean =>
   readLabel(pid)?.startsWith(`${directory}/`) === true && seesDirectory(pid, directory, directory);
 
 /**
- * Whether a process has its own record elsewhere, so that `recordFile` is only a copy, such as one
- * in a backup of a running cluster.
+ * Returns whether a process has its own record elsewhere, so that `recordFile` is only a copy, such
+ * as one in a backup of a running cluster.
  */
 export function hasOtherRecord(pid: number, recordFile: string): boolean {
   const label = readLabel(pid);
@@ -53,13 +53,13 @@ export function hasOtherRecord(pid: number, recordFile: string): boolean {
 }
 
 /**
- * Whether `path` resolves to our `directory` for a process. A cluster in a container may have the
- * same path as one on the host.
+ * Returns whether `path` resolves to our `directory` for a process. A cluster in a container may
+ * have the same path as one on the host.
  */
 export const seesDirectory = (pid: number, path: string, directory: string): boolean =>
   isSameFile(`/proc/${pid}/root${path}`, directory);
 
-/** Whether a process runs this file, at whichever path it sees it. */
+/** Returns whether a process runs this file, at whichever path it sees it. */
 export function runsBinary(pid: number, file: string): boolean {
   const binary = inspect(() => readlinkSync(`/proc/${pid}/exe`)) ?? "";
   return basename(binary) === basename(file) && isSameFile(`/proc/${pid}/exe`, file);

@@ -85,7 +85,7 @@ export class Supervised {
     }
   }
 
-  /** The running process, without its shell wrapper. */
+  /** Returns the running process, without its shell wrapper. */
   get process(): ProcessId | undefined {
     if (this.state.kind === "untouched") {
       const record = readRecord(this.spec.recordFile);
@@ -97,12 +97,12 @@ export class Supervised {
       : undefined;
   }
 
-  /** Whether a process started by a previous flotillad is running. */
+  /** Returns whether a process started by a previous flotillad is running. */
   adoptable(): boolean {
     return isAlive(readRecord(this.spec.recordFile));
   }
 
-  /** Whether the process has exited and will be started again. */
+  /** Returns whether the process has exited and will be started again. */
   get isRestarting(): boolean {
     return this.state.kind !== "stopped" && this.state.kind !== "untouched" && !this.process;
   }
@@ -246,7 +246,7 @@ function openLog({ logFile, nodeRoot }: ProcessSpec): number | "ignore" {
   }
 }
 
-/** Whether a process is stopped by a signal (state T). */
+/** Returns whether a process is stopped by a signal (state T). */
 export const isPaused = (id: ProcessId): boolean => readStat(id.pid)?.state === "T";
 
 /** Sends a signal, then SIGKILL after `graceMs`. Resolves when the process has exited. */

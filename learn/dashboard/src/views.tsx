@@ -11,7 +11,7 @@ const CONTENT: Record<View, typeof Nodes> = {
   election: Elections,
 };
 
-/** The main area: the selected view of the cluster, and the buttons that select it. */
+/** Renders the main area: the selected view of the cluster, and the buttons that select it. */
 export function Views() {
   const { view, isLocked } = useDashboard();
   const { views } = useTexts();

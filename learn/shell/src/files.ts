@@ -97,7 +97,7 @@ export class FileTree {
   }
 
   /**
-   * Like `replace`, but creates missing parent directories.
+   * Creates or replaces the entry at this path, and creates missing parent directories.
    * @throws FileError
    */
   put(path: string, entry: File | Directory): void {

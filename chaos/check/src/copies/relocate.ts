@@ -20,7 +20,7 @@ const NOT_ADDRESSES = ["name", "key", "path", "subPath", "mountPath", "image", "
 const NAMESPACE_FIELDS = ["namespace", "namespaces", "kubernetes.io/metadata.name"];
 const DATA_FIELDS = ["data", "stringData"];
 
-/** The namespaces that the objects are in. */
+/** Returns the namespaces that the objects are in. */
 export const listNamespaces = (objects: readonly KubeObject[]): string[] => [
   ...new Set(
     objects
@@ -140,7 +140,10 @@ const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
   a.metadata.name === b.metadata.name &&
   a.metadata.namespace === b.metadata.namespace;
 
-/** Whether the manifests can take a patch. They can't if an operator creates the patched object. */
+/**
+ * Returns whether the manifests can take a patch. They can't if an operator creates the patched
+ * object.
+ */
 export const canApply = (objects: readonly KubeObject[], { type, object }: Patch): boolean =>
   objects.some((each) => isSameObject(each, object)) === (type === "strategic");
 

@@ -23,7 +23,10 @@ function describeOutage({ scenario: { type, target } }: Evidence): string {
   return `${target} was ${type === "dependency-slow" ? "slow" : "down"}`;
 }
 
-/** The workloads that the scenario itself leaves alone. */
+/**
+ * Returns the workloads other than the dependency that the scenario takes away. Returns none if the
+ * scenario removes no dependency.
+ */
 const listBystanders = ({ scenario, workloads }: Evidence): ObservedWorkload[] =>
   removesDependency(scenario) ? workloads.filter(({ id }) => id !== scenario.target) : [];
 

@@ -27,7 +27,7 @@ import {
 
 const HOSTNAME = "kubernetes.io/hostname";
 
-/** The pod whose container a crash has killed. */
+/** Returns the pod whose container a crash has killed. */
 function findCrashedPod(evidence: Evidence): PodRecord | undefined {
   if (evidence.scenario.type !== "crash") return undefined;
   return findTarget(evidence)?.pods.find(({ exits }) =>

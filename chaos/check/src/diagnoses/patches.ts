@@ -28,8 +28,8 @@ export const hasClaims = ({ kind, object }: Workload): boolean =>
   (object.spec.template.spec?.volumes ?? []).some((volume) => volume.persistentVolumeClaim);
 
 /**
- * Whether a second replica is probably interchangeable with the first. Two copies of a database
- * would pass the check, and each have half of the data.
+ * Returns whether a second replica is probably interchangeable with the first. Two copies of a
+ * database would pass the check, and each have half of the data.
  */
 export const isReplicable = (workload: Workload): boolean =>
   workload.kind === "Deployment" &&

@@ -212,8 +212,8 @@ export const requestsCutOff = defineDiagnosis({
 });
 
 /**
- * Whether a request may have raced with the closing of its connection. If the pod itself has
- * responded with an error, it wasn't closing the connection.
+ * Returns whether a request may have raced with the closing of its connection. If the pod itself
+ * has responded with an error, it wasn't closing the connection.
  */
 const mayBeRace = ({ failure, connection }: Match): boolean =>
   connection.startMs < failure.startMs &&

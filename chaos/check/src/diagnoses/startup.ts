@@ -14,8 +14,8 @@ import {
 import { patchContainer } from "./patches.ts";
 
 /**
- * Whether a connection may have arrived before a ready period, because kube-proxy still had the pod
- * from the previous one. No probe prevents that.
+ * Returns whether a connection may have arrived before a ready period, because kube-proxy still had
+ * the pod from the previous one. No probe prevents that.
  */
 function mayPrecedeRestart({ server, startMs }: ConnectionRecord, { fromMs }: Period): boolean {
   const previous = server.readyPeriods.findLast((period) => period.fromMs < fromMs);

@@ -121,7 +121,11 @@ interface Exploration {
   privilegedRoles: Awaited<ReturnType<typeof requireConsent>>;
 }
 
-/** @throws Error for whatever can be refused without a clone, which takes a while to create */
+/**
+ * Reads and checks the experiment file, gets the user's consent, and chooses the seed and the
+ * output file.
+ * @throws Error for whatever can be refused without a clone, which takes a while to create
+ */
 async function readExploration(deps: ChaosDeps, config: ExploreConfig): Promise<Exploration> {
   const { file } = config;
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
@@ -300,7 +304,10 @@ function printConditions(outcome: Outcome, print: Deps["print"]): void {
   for (const [label, text] of fidelity({ ...outcome, runs: [] })) print(`  ${label}: ${text}\n`);
 }
 
-/** @throws Error if there are none */
+/**
+ * Builds the catalog of faults that apply to the experiment's targets, and prints a summary.
+ * @throws Error if there are none
+ */
 async function findFaults({ experiment: { spec } }: Source, deps: Deps): Promise<CatalogFault[]> {
   const { api, control, print } = deps;
   const [pods, { components }] = await Promise.all([api.list(Pods), control.status()]);

@@ -35,7 +35,7 @@ const DELAY = { latency: "300ms", jitter: "100ms" };
 
 export const isInstant = ({ action }: CatalogFault): boolean => FAULTS[action].isInstant === true;
 
-/** Whether a fault also hits the pods of other namespaces. */
+/** Returns whether a fault also hits the pods of other namespaces. */
 export const touchesNodes = ({ action }: CatalogFault): boolean =>
   action === "power-off" || action === "drain";
 
@@ -94,7 +94,7 @@ function singleAims({ name, selector, size, roles, component }: TargetGroup): Ai
   ];
 }
 
-/** The ways to choose more than one of `count` targets. */
+/** Returns the ways to choose more than one of `count` targets. */
 function listMultiTargetChoices(count: number): { text: string; choice: Choice }[] {
   const majority = Math.floor(count / 2) + 1;
   return [

@@ -17,7 +17,7 @@ const OVERLAP_PROBABILITY = 0.5;
 const SHORT_PROBABILITY = 0.25;
 
 /**
- * An endless sequence of schedules, which depends only on the arguments.
+ * Yields an endless sequence of schedules, which depends only on the arguments.
  * @param finalFaults if there are any, each schedule ends with one of these
  */
 export function* drawSchedules(
@@ -83,9 +83,9 @@ const isOnNetwork = ({ template }: CatalogFault): boolean =>
   template.templateType === "NetworkChaos";
 
 /**
- * Whether a fault may begin while the previous one lasts. Only a network fault leaves all pods
- * running for another fault to hit. There may be no leader meanwhile, or two. An etcd member slows
- * down its own disk, so it must be reachable for that.
+ * Returns whether a fault may begin while the previous one lasts. Only a network fault leaves all
+ * pods running for another fault to hit. There may be no leader meanwhile, or two. An etcd member
+ * slows down its own disk, so it must be reachable for that.
  */
 const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
   isOnNetwork(previous.fault) &&

@@ -17,7 +17,7 @@ export interface ScheduledFault {
 /** Faults in the order in which they begin. The first one neither waits nor overlaps. */
 export type FaultSchedule = readonly ScheduledFault[];
 
-/** One line for each fault, such as "after 3s, pause the primary for 10s". */
+/** Returns one line for each fault, such as "after 3s, pause the primary for 10s". */
 export const scheduleLines = (schedule: FaultSchedule): string[] =>
   schedule.map(({ fault, waitSeconds, durationSeconds, overlaps }) => {
     const when = overlaps
@@ -31,8 +31,8 @@ export const scheduleLines = (schedule: FaultSchedule): string[] =>
 export const scheduleText = (schedule: FaultSchedule): string => scheduleLines(schedule).join("; ");
 
 /**
- * The time from the start of the first fault to the end of the last, if no fault has to wait for
- * its target.
+ * Returns the time from the start of the first fault to the end of the last, if no fault has to
+ * wait for its target.
  */
 export function lengthSeconds(schedule: FaultSchedule): number {
   let startSeconds = 0;

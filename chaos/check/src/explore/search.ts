@@ -31,7 +31,7 @@ export interface SearchLanes {
    * @throws Error if the copy doesn't start
    */
   run(lane: number, experiment: Experiment, text: string): Promise<FileOutcome>;
-  /** Called when a restore deletes the copies. A later run deploys another. */
+  /** Forgets the copies after a restore has deleted them. A later run deploys another. */
   forgetCopies(): void;
 }
 

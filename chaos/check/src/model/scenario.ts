@@ -22,14 +22,19 @@ export interface Scenario {
   target?: string;
 }
 
-/** Whether a scenario hits nodes, and so would disturb the other copies of the application. */
+/**
+ * Returns whether a scenario hits nodes, and so would disturb the other copies of the application.
+ */
 export const touchesNodes = ({ type }: Scenario): boolean =>
   type === "power-failure" || type === "drain";
 
-/** Whether Kubernetes announces it to the pods, so that no request has to fail. */
+/**
+ * Returns whether Kubernetes announces a scenario's disruption to the pods, so that no request has
+ * to fail.
+ */
 export const isGraceful = ({ type }: Scenario): boolean =>
   ["rollout", "broken-rollout", "scale-down", "drain"].includes(type);
 
-/** Whether a scenario takes away something that the application calls. */
+/** Returns whether a scenario takes away something that the application calls. */
 export const removesDependency = ({ type }: Scenario): boolean =>
   ["dependency-down", "dependency-slow", "dns-outage"].includes(type);

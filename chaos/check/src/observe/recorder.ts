@@ -114,7 +114,7 @@ export class Recorder {
     return records;
   }
 
-  /** Whether a node has lost events of connections since a time. */
+  /** Returns whether a node has lost events of connections since `sinceMs`. */
   hasOverflowed(sinceMs: number): boolean {
     return this.overflowedMs >= sinceMs;
   }
@@ -165,7 +165,10 @@ export class Recorder {
     record?.livenessKills.push({ container, atMs: this.deps.clock.monotonic() });
   }
 
-  /** Whether a terminating pod still listens shows whether it has reacted to SIGTERM. */
+  /**
+   * Polls the ports of terminating pods, and records when each pod stops listening. That shows
+   * whether it has reacted to SIGTERM.
+   */
   private async pollPorts(signal: AbortSignal): Promise<void> {
     const { clock, control, log } = this.deps;
     for (; !signal.aborted; await sleep(clock, PORT_POLL_INTERVAL_MS, signal)) {

@@ -29,7 +29,7 @@ export interface EntryPoints {
 const filterByKind = <T extends KubeObject>(objects: readonly KubeObject[], kind: string) =>
   objects.filter((object) => object.kind === kind) as T[];
 
-/** The part of a pattern such as "/api(/|$)(.*)" that is a path. */
+/** Returns the part of a pattern such as "/api(/|$)(.*)" that is a path. */
 const toPath = (pattern = "/"): string => /^\/([-\w.~][-\w.~/]*)?/.exec(pattern)?.[0] ?? "/";
 
 function listIngressRequests(objects: readonly KubeObject[], services: readonly Service[]) {
@@ -113,7 +113,7 @@ function listProbePaths(workloads: readonly Workload[], { backend }: Request): s
     .map(({ path }) => toPath(path));
 }
 
-/** Whether a request may only run a health check instead of the application's real work. */
+/** Returns whether a request may only run a health check instead of the application's real work. */
 export const isHealthCheck = (workloads: readonly Workload[], request: Request): boolean =>
   HEALTH_PATH.test(request.path) || listProbePaths(workloads, request).includes(request.path);
 

@@ -83,14 +83,14 @@ function select(workload: Workload, { workloads, placement }: ExperimentInput): 
   };
 }
 
-/** The time until a probe that begins to fail has reached its threshold. */
+/** Returns the time until a probe that begins to fail has reached its threshold. */
 function getReactionMs(probe: Probe | undefined): number {
   if (!probe || probe.tcpSocket) return 0;
   const { periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 } = probe;
   return 1000 * (Math.max(periodSeconds, timeoutSeconds) * failureThreshold + timeoutSeconds + 2);
 }
 
-/** How long replacing all pods of these workloads, one after another, may take. */
+/** Returns how long replacing all pods of these workloads, one after another, may take. */
 function getOperationMs(workloads: readonly Workload[], { startupMs }: Behavior): number {
   const times = workloads.map(({ replicas, object: { spec } }) => {
     const graceSeconds = Number(spec.template.spec?.terminationGracePeriodSeconds ?? 0);

@@ -13,7 +13,7 @@ import {
 } from "./report.ts";
 
 /**
- * The end of what `flotilla check` prints.
+ * Formats the results and findings that `flotilla check` prints at the end.
  * @param directory has the report's files
  */
 export function toText(report: Report, directory: string): string {

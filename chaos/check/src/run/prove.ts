@@ -26,7 +26,7 @@ export interface ProveDeps {
   onRound: (findings: readonly Finding[]) => void;
 }
 
-/** Whether a scenario has shown a finding, or could be broken by its patch. */
+/** Returns whether a scenario has shown a finding, or could be broken by its patch. */
 const isAffected = ({ scenarios, cause }: Finding, { name, type, target }: Scenario): boolean =>
   scenarios.includes(name) || type === "drain" || (type === "rollout" && target === cause.workload);
 

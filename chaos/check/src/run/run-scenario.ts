@@ -151,6 +151,8 @@ export async function runScenario(
   }
 
   const input = { scenario, workloads: copy.workloads, behavior, config, lostNode };
+  // The report shows a second version of the experiment, with the original namespaces and without
+  // credentials.
   const text = writeScenario({ ...input, placement: copy.placement });
   const saved = writeScenario({ ...input, behavior: redact(behavior), placement: AS_WRITTEN });
   const outcome = await deps.runExperiment(readExperiment(text, scenario.name), saved);
@@ -187,6 +189,7 @@ export async function runScenario(
   const doubt = hasUncertainCauses ? disturbance : findDoubt(scenario, run, causes);
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
 
+  // Only a DNS outage gets here without an effect. `findDoubt` reports all other such faults.
   const isIdle = !run.impacts.some(({ tookEffect }) => tookEffect);
   const remark = isIdle ? "no pod looked up a name meanwhile" : undefined;
   return { ...result, causes, verdict: "passed", remark };

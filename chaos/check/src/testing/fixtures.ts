@@ -90,7 +90,7 @@ export const fail = (startMs: number, durationMs = 5, error = "other side closed
   error,
 });
 
-/** The times from `fromMs` to `toMs`, 100 ms apart. */
+/** Returns the times from `fromMs` to `toMs`, 100 ms apart. */
 export const every100Ms = (fromMs: number, toMs: number): number[] =>
   Array.from({ length: (toMs - fromMs) / 100 + 1 }, (_, i) => fromMs + 100 * i);
 

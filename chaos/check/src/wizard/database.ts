@@ -35,11 +35,14 @@ const FAILOVER_MARGIN_SECONDS = 15;
  */
 const FAILOVER_LIMIT_MARGIN_SECONDS = 90;
 
-/** The faults that apply, beginning with the one that is most likely to lose data. */
+/** Returns the faults that apply, beginning with the one that is most likely to lose data. */
 export const databaseActions = ({ replicas }: Recognized): FaultName[] =>
   replicas > 1 ? ["partition", "power-off", ...APP_ACTIONS] : ["power-off", ...APP_ACTIONS];
 
-/** Whether the fault must last until the failover. A partition that ends earlier tests nothing. */
+/**
+ * Returns whether the fault must last until the failover. A partition that ends earlier tests
+ * nothing.
+ */
 const awaitsFailover = ({ failoverSeconds }: Recognized, action: FaultName): boolean =>
   action === "partition" && failoverSeconds !== undefined;
 

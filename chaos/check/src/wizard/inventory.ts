@@ -46,8 +46,8 @@ export async function readInventory(api: ApiClient, namespace: string): Promise<
 }
 
 /**
- * The pods that are a Service's ready endpoints. They are matched by address, since Patroni's
- * endpoints name no pod.
+ * Returns the pods that are a Service's ready endpoints. They are matched by address, since
+ * Patroni's endpoints name no pod.
  */
 export function findEndpoints(
   service: Stored<Service>,

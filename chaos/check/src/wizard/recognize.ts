@@ -174,7 +174,10 @@ function findReplicas({ server }: Clue, app: App): NonEmpty<Server> {
   return isNonEmpty(servers) ? servers : [server];
 }
 
-/** @throws AnswerError if they also select other pods, which a fault must not hit */
+/**
+ * Returns the stable labels that the pods of all these servers share.
+ * @throws AnswerError if they also select other pods, which a fault must not hit
+ */
 function commonLabels(servers: NonEmpty<Server>): Record<string, string> {
   const [{ pod, inventory }] = servers;
   const isShared = (key: string, value: string) =>

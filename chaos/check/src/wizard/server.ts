@@ -29,13 +29,13 @@ export class Server {
     this.inventory = inventory;
   }
 
-  /** All containers of a pod. */
+  /** Returns a `Server` for each container of a pod. */
   static allOf(pod: Stored<Pod>, inventory: Inventory): Server[] {
     return (pod.spec?.containers ?? []).map((container) => new Server(pod, container, inventory));
   }
 
   /**
-   * The image's name without registry, path, tag and digest: "redis" for
+   * Returns the image's name without registry, path, tag and digest: "redis" for
    * docker.io/bitnami/redis:7.2.
    */
   get imageName(): string {
@@ -51,8 +51,8 @@ export class Server {
   }
 
   /**
-   * The text in which settings may appear: its command line and variables, and the pod's init
-   * scripts and mounted ConfigMaps.
+   * Returns the text in which settings may appear: the container's command line and variables, and
+   * the pod's init scripts and mounted ConfigMaps.
    */
   get configuration(): string {
     const { initContainers = [], volumes = [] } = this.pod.spec ?? {};
@@ -75,13 +75,16 @@ export class Server {
       .find((setting) => setting !== undefined);
   }
 
-  /** Like `setting`, but only if the value isn't in a Secret. */
+  /**
+   * Returns the value of the first of these variables that is set, or undefined if that value is in
+   * a Secret.
+   */
   value(...variables: string[]): string | undefined {
     const setting = this.setting(...variables);
     return setting && "value" in setting ? setting.value : undefined;
   }
 
-  /** The keys of all Secrets that the container has as variables or files. */
+  /** Returns the keys of all Secrets that the container has as variables or files. */
   secretKeys(): SecretKey[] {
     const { env = [], envFrom = [], volumeMounts = [] } = this.container;
     const whole = [
@@ -99,7 +102,7 @@ export class Server {
     ];
   }
 
-  /** The Services through which this port of the pod is reachable now. */
+  /** Returns the Services through which this port of the pod is reachable now. */
   routesTo(port: number): Route[] {
     const name = this.container.ports?.find(({ containerPort }) => containerPort === port)?.name;
     const routes: Route[] = [];

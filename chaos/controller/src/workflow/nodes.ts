@@ -77,7 +77,7 @@ function getCheckOutcome(check: StatusCheckObject | undefined): {
   return { completed, failed: completed && !isTrue(check.status, "SuccessThresholdExceed") };
 }
 
-/** Whether the node is a task that can't go on without the result of its pod. */
+/** Returns whether the node is a task that can't go on without the result of its pod. */
 export const awaitsResult = (node: Stored<WorkflowNodeObject>): boolean =>
   node.spec.type === "Task" && !node.status?.conditionalBranchesStatus && !getStep(node).end;
 
@@ -97,7 +97,7 @@ export function getBranches(
   return { branches, context: [context] };
 }
 
-/** The status of a node, as Chaos Mesh writes it. */
+/** Returns the status of a workflow node, as Chaos Mesh writes it. */
 export function nodeStatus(
   { node: { spec, status }, created, branches }: NodeState,
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
@@ -165,7 +165,7 @@ function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeC
   ];
 }
 
-/** The spec of a new node. Its deadline is never later than its parent's. */
+/** Builds the spec of a new workflow node. Its deadline is never later than its parent's. */
 export function nodeSpec(
   { templates }: Workflow,
   workflowName: string,

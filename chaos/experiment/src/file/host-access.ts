@@ -132,15 +132,15 @@ export async function findHostAccess(
 }
 
 /**
- * Whether a request may leave the cluster. A path such as "//example.com/" replaces the Service's
- * address.
+ * Returns whether a request may leave the cluster. A path such as "//example.com/" replaces the
+ * Service's address.
  */
 const mayLeaveCluster = ({ service }: Pick<HttpTarget, "service">): boolean =>
   !service || service.namespace === SYSTEM_NAMESPACE || !/^\/(?![/\\\s])/.test(service.path);
 
 /**
- * Whether a file looks like part of the experiment: it is next to it, and is neither hidden nor
- * private.
+ * Returns whether a file looks like part of the experiment: it is next to it, and is neither hidden
+ * nor private.
  */
 function isCompanion(file: string, experiment: string): boolean {
   const stats = statSync(file);

@@ -21,7 +21,7 @@ const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "promethe
 const LOADS = ["api", "http", "etcd"] as const;
 const MAX_REQUESTS_IN_FLIGHT = 5000;
 
-/** The JSON Schema of experiment files, for editors. */
+/** Returns the JSON Schema of experiment files, for editors. */
 export const experimentJsonSchema = (): string =>
   `${JSON.stringify(editorSchema("Flotilla experiment", toOpenApiSchema(EXPERIMENT_SCHEMA)))}\n`;
 
@@ -38,7 +38,10 @@ export function readExperiment(text: string, name: string): Experiment {
   throw new ConfigFileError(name, errors);
 }
 
-/** Like `readExperiment`, but `spec.faults` is optional. */
+/**
+ * Parses and validates an experiment file like `readExperiment`, except that `spec.faults` is
+ * optional.
+ */
 export function readExperimentWithoutFaults(text: string, name: string): ExperimentWithoutFaults {
   const experiment = parseFile(text, EXPERIMENT_SCHEMA, name);
 

@@ -1,6 +1,6 @@
 import type { FieldErrors } from "@flotilla/api";
 
-/** Requires that an object has exactly one of these fields. */
+/** Adds an error to `errors` unless the object has exactly one of these fields. */
 export function requireOne(
   object: object,
   fields: readonly string[],

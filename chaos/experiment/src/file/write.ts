@@ -10,7 +10,7 @@ export const writeExperiment = (name: string, spec: object): string =>
   );
 
 /**
- * A workflow with a single fault.
+ * Builds a workflow with a single fault.
  * @param duration "" for an instantaneous fault
  */
 export const workflow = (duration: string, { templateType, ...fields }: FaultTemplate) => ({

@@ -19,7 +19,10 @@ export class InvalidExpressionError extends Error {
   override name = "InvalidExpressionError";
 }
 
-/** @throws InvalidExpressionError unless a branch's expression compiles and yields a boolean */
+/**
+ * Compiles a branch's CEL expression to check it.
+ * @throws InvalidExpressionError unless a branch's expression compiles and yields a boolean
+ */
 export function validateExpression(expression: string): void {
   try {
     const { type } = compileExpression(expression);
@@ -32,8 +35,8 @@ export function validateExpression(expression: string): void {
 }
 
 /**
- * Whether a branch follows a task. An expression that fails for this result, for example by a
- * division by zero, doesn't hold.
+ * Returns whether a branch's condition holds for a task's result. An expression that fails for this
+ * result, for example by a division by zero, doesn't hold.
  */
 export function holds({ expression }: Branch, result: TaskResult): boolean {
   if (!expression) return true;

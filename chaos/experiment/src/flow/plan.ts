@@ -144,7 +144,7 @@ function findEndReason(
   return hasWork(step) ? work?.end : "Accomplished";
 }
 
-/** The child steps that may start now. */
+/** Returns the child steps that may start now. */
 function listNextSteps({ type }: Step, children: readonly StepSlot[]): StepSlot[] {
   const missing = children.filter(({ step }) => !step);
   if (type !== "Serial") return missing;

@@ -81,7 +81,7 @@ export const STATUS_CHECK: JsonSchema = object(
   ["type", "http"],
 );
 
-/** The specs of all kinds of faults, each in its field. */
+/** Returns the schemas of all kinds of faults, each in its field. */
 const faults = (more: Record<string, JsonSchema> = {}): Record<string, JsonSchema> =>
   Object.fromEntries(
     FAULT_KINDS.map(({ field, schema }) => [
@@ -315,8 +315,9 @@ const defineTemplate = (more: readonly StepType[]): JsonSchema =>
 export const TEMPLATE: JsonSchema = defineTemplate([UPGRADE, OPERATION]);
 
 /**
- * Requires the names in a template field to refer to existing templates. The known names are map
- * keys, because searching a list for each name would exceed the API server's cost limit.
+ * Returns a rule that requires the names in a template field to refer to existing templates. The
+ * known names are map keys, because searching a list for each name would exceed the API server's
+ * cost limit.
  * @param name extracts the name from an item of the field, which is bound to `step`
  */
 function mustExist(field: string, name: string): Rule {

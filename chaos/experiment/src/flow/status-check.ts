@@ -117,8 +117,8 @@ export function advance(
 }
 
 /**
- * Whether a status code matches the criteria: a single code such as "200", or a range such as
- * "200-299".
+ * Returns whether a status code matches the criteria: a single code such as "200", or a range such
+ * as "200-299".
  */
 export function matchesStatus(
   status: number,

@@ -114,9 +114,9 @@ export const locatePod = (pod: Stored<Pod>): PodRef => ({
 });
 
 /**
- * Whether this is the mirror of a static pod. Anyone who can create pods can forge the annotation
- * to name another pod's UID, so it is only trusted in kube-system, where only administrators create
- * pods.
+ * Returns whether this is the mirror of a static pod. Anyone who can create pods can forge the
+ * annotation to name another pod's UID, so it is only trusted in kube-system, where only
+ * administrators create pods.
  */
 export const isStaticPod = ({ metadata }: Pod): boolean =>
   metadata.namespace === "kube-system" && metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
@@ -141,7 +141,10 @@ export function podNetworkTargets(
   });
 }
 
-/** @throws NoTargetError if the pod lacks one of these containers */
+/**
+ * Checks that a pod has a container or an init container with each of these names.
+ * @throws NoTargetError if the pod lacks one of these containers
+ */
 export function requireContainers(pod: Pod, names: readonly string[]): void {
   const containerNames = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(
     ({ name }) => name,
@@ -161,7 +164,7 @@ const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> =>
 
 export const getPodId = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
-/** How users write a component on the command line: "etcd@cp1". */
+/** Formats a component as users write it on the command line: "etcd@cp1". */
 export const formatTarget = ({ component, node }: Component): string => `${component}@${node}`;
 
 export const describe = (component: Component): string =>

@@ -109,12 +109,9 @@ export interface FaultKind<S> {
   /** The field of a template that has this kind's spec, such as "podChaos". */
   readonly field: string;
   readonly schema: JsonSchema;
-  /**
-   * Additional validation that the schema and its CEL rules can't express. Only called if those
-   * pass.
-   */
+  /** Validates what the schema and its CEL rules can't express. It is only called if those pass. */
   validate?(spec: S, path: string, errors: FieldErrors): void;
-  /** Whether the fault is instantaneous, and so needs no deadline. */
+  /** Returns whether the fault is instantaneous, and so needs no deadline. */
   isInstant(spec: S): boolean;
   /**
    * Chooses the targets.
@@ -122,8 +119,9 @@ export interface FaultKind<S> {
    */
   injections(spec: S, context: FaultContext): Injection[];
   /**
-   * For kinds that select pods: a fault that prepares a possible target. An experiment holds it
-   * from before its steady state until it ends. If it has an effect, it has restarted a container.
+   * Returns a fault that prepares a possible target, for kinds that select pods. An experiment
+   * holds that fault from before its steady state until it ends. If it has an effect, it has
+   * restarted a container.
    * @throws NoTargetError if the pod can't be prepared
    */
   preparation?(spec: S, pod: Stored<Pod>): Fault | undefined;

@@ -169,7 +169,7 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
   };
 }
 
-/** The pods of a shape, in the order of their positions. */
+/** Returns the pods of a shape, in the order of their positions. */
 function shapeMembers(spec: NetworkChaos, context: FaultContext): PodTarget[] {
   const targets = runningTargets(spec, context);
   if (context.chosen) {
@@ -187,8 +187,8 @@ function shapeMembers(spec: NetworkChaos, context: FaultContext): PodTarget[] {
 const peerId = (peer: Peer): string => (peer.kind === "outside" ? peer.name : peer.id);
 
 /**
- * The peers from `target` and `externalTargets`. Undefined if neither is set, which means all
- * traffic.
+ * Returns the peers from `target` and `externalTargets`, or undefined if neither is set, which
+ * means all traffic.
  */
 function resolveTargetPeers(
   { target, externalTargets }: NetworkChaos,
@@ -204,8 +204,8 @@ function resolveTargetPeers(
 }
 
 /**
- * The flows of one source. Except for a partition, where it makes no difference, no packet may
- * match the flows of two sources.
+ * Returns the flows of one source. Except for a partition, where it makes no difference, no packet
+ * may match the flows of two sources.
  */
 function buildFlows(
   source: Peer,
@@ -256,8 +256,8 @@ function buildFlows(
 }
 
 /**
- * The flows between a pod and the Services whose endpoints are all in `backends`. Only the pod's
- * own interface sees their cluster IPs.
+ * Returns the flows between a pod and the Services whose endpoints are all in `backends`. Only the
+ * pod's own interface sees their cluster IPs.
  */
 function byService(
   client: Peer,
@@ -275,7 +275,7 @@ function byService(
   };
 }
 
-/** Whether this peer is an endpoint of a Service with a cluster IP. */
+/** Returns whether this peer is an endpoint of a Service with a cluster IP. */
 const isEndpoint = (peer: Peer, { services }: FaultContext): boolean =>
   services.some(
     ({ addresses, endpoints }) =>

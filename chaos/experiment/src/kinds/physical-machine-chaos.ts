@@ -191,7 +191,7 @@ function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext
   }
 }
 
-/** What is hit when these nodes fail. */
+/** Returns the nodes and the leaders that are hit when these nodes fail. */
 const computeHits = (nodes: readonly string[], { components }: FaultContext): Hits => ({
   leaders: components
     .filter(({ node, leader }) => leader && nodes.includes(node))

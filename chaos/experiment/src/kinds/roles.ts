@@ -9,7 +9,7 @@ import { text, withDescription } from "./schema.ts";
  */
 const NAMES_ROLE = Symbol("names a role");
 
-/** The schema of a field that names a role in `spec.roles`. */
+/** Returns the schema of a field that names a role in `spec.roles`. */
 export const roleName = (description: string): JsonSchema =>
   withDescription(description, { ...text, [NAMES_ROLE]: true });
 export const namesRole = (schema: JsonSchema): boolean => NAMES_ROLE in schema;
@@ -59,7 +59,10 @@ export const NODE_ROLE_FIELDS: Record<string, JsonSchema> = {
 
 const ZONE_LABEL = "topology.kubernetes.io/zone";
 
-/** @throws NoTargetError outside an experiment */
+/**
+ * Returns the role with this name, as the running experiment has resolved it.
+ * @throws NoTargetError outside an experiment
+ */
 export function resolvedRole(name: string, { roles }: FaultContext): ResolvedRole {
   const role = roles?.get(name);
   if (!role) {
@@ -68,7 +71,7 @@ export function resolvedRole(name: string, { roles }: FaultContext): ResolvedRol
   return role;
 }
 
-/** The names of the roles that a selector refers to. */
+/** Returns the names of the roles that a selector refers to. */
 export const getRoles = ({ role, peersOf, nodeOf, zoneOf }: PodsByRole): string[] =>
   [role, peersOf, nodeOf, zoneOf].filter((name) => name !== undefined);
 
@@ -80,7 +83,7 @@ const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =
   nodes.find(({ metadata }) => metadata.name === name)?.metadata.labels?.[ZONE_LABEL];
 
 /**
- * The zones of a role's holders.
+ * Returns the zones of a role's holders.
  * @throws NoTargetError if a holder's node has none
  */
 export function getZones(role: string, context: FaultContext): string[] {
@@ -109,7 +112,7 @@ export function runningNodesIn(
     .map(({ name }) => name);
 }
 
-/** The zones that have nodes, in alphabetical order. */
+/** Returns the zones that have nodes, in alphabetical order. */
 export const allZones = ({ nodes }: FaultContext): string[] =>
   [
     ...new Set(

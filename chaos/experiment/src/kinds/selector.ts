@@ -197,7 +197,9 @@ export function selectPods(
   );
 }
 
-/** The nodes that `nodes` names or `nodeSelectors` finds; undefined if both are absent. */
+/**
+ * Returns the nodes that `nodes` names or `nodeSelectors` finds, or undefined if both are absent.
+ */
 function selectNodes(
   nodes: readonly Stored<Node>[],
   { nodes: named = [], nodeSelectors = {} }: PodSelector,

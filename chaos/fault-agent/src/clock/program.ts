@@ -107,7 +107,7 @@ export function encodeDataSection({ untilSeconds, offsetMs, owner }: Shift): Buf
   );
 }
 
-/** Whether these bytes are unused, or hold a patch that was reverted. */
+/** Returns whether these bytes are unused, or hold a patch that was reverted. */
 export const isFree = (bytes: Buffer): boolean =>
   bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
 

@@ -106,7 +106,7 @@ function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   return header;
 }
 
-/** The Internet checksum (RFC 1071). */
+/** Computes the Internet checksum (RFC 1071). */
 function checksum(bytes: Buffer): number {
   const even = bytes.length % 2 === 0 ? bytes : Buffer.concat([bytes, Buffer.alloc(1)]);
   let sum = 0;

@@ -231,13 +231,16 @@ class Injector {
     return data;
   }
 
-  /** Whether a file needs another block to reach this size. */
+  /** Returns whether a file needs another block to reach this size. */
   private async grows({ inode }: Target, size: number): Promise<boolean> {
     const { attributes } = await this.inner.getattr({ inode, handle: undefined });
     return Math.ceil(size / BLOCK_BYTES) > Math.ceil(Number(attributes.size) / BLOCK_BYTES);
   }
 
-  /** @throws Error ENOSPC if a rule makes the disk full */
+  /**
+   * Checks that no rule makes the disk full for a write to this target.
+   * @throws Error ENOSPC if a rule makes the disk full
+   */
   private requireSpace(target: Target): void {
     const isFull = this.matching("write", target).some(
       (rule) => rule.action.$case === "full" && this.hit(rule),

@@ -60,7 +60,10 @@ export class Inodes {
     return handle === undefined ? this.withPath(id, use) : use(handle);
   }
 
-  /** Like `withFile`, but the file must still be where it was last seen. */
+  /**
+   * Calls `use` with a descriptor of a file, like `withFile`, but opens the file by its path. The
+   * file must still be where it was last seen.
+   */
   withPath<T>(id: number, use: (fd: number) => T): T {
     if (id === ROOT_INODE) return use(this.root);
     const fd = unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP"], () =>

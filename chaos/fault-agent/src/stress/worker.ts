@@ -22,7 +22,10 @@ export class Worker {
   private previousTicks = 0;
   private currentTicks = 0;
 
-  /** @param load the fraction of time for which the process runs, from 0 to 1 */
+  /**
+   * Starts the process, and its duty cycle if `load` is less than 1.
+   * @param load the fraction of time for which the process runs, from 0 to 1
+   */
   constructor(clock: Clock, start: () => ChildProcess, load: number) {
     this.clock = clock;
     this.start = start;

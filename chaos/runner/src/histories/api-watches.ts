@@ -164,8 +164,8 @@ export class ApiWatches {
 }
 
 /**
- * Whether all watches have caught up with each other, so that they can be compared. Any of them may
- * lag, including the etcd watch, which must fail over if its member was killed.
+ * Returns whether all watches have caught up with each other, so that they can be compared. Any of
+ * them may lag, including the etcd watch, which must fail over if its member was killed.
  * @param etcdRevision the latest revision delivered by the etcd watch
  * @param watchers the streams of each API watcher
  */

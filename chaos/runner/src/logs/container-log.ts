@@ -41,7 +41,7 @@ export class ContainerLog {
     this.sinceMs = sinceMs;
   }
 
-  /** Why the log is incomplete, if it is known to be. */
+  /** Returns why the log is incomplete, if it is known to be. */
   get problem(): string | undefined {
     return this.remainingLength <= 0
       ? `only the first ${MAX_LOG_LENGTH / 1024 / 1024} MiB were read`

@@ -1,4 +1,4 @@
-/** Whether a value is an object. Arrays count, too. */
+/** Returns whether a value is an object. Arrays count, too. */
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null;
 

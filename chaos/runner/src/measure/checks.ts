@@ -20,7 +20,10 @@ export const HOLD_MS = 3000;
 /** An HTTP load must work for this long before the faults. */
 const STEADY_HTTP_MS = 1000;
 
-/** Whether a probe or load must work in a phase. Loads must work before and after the faults. */
+/**
+ * Returns whether a probe or load must work in a phase. Loads must work before and after the
+ * faults.
+ */
 export const countsIn = ({ phases }: Series, phase: "before" | "after"): boolean =>
   !phases || phases.includes(phase) || isContinuous(phases);
 

@@ -1,8 +1,8 @@
 import type { Impact } from "./verdict.ts";
 
 /**
- * What the power failures among these faults did to data that wasn't synced; undefined if there
- * were none.
+ * Describes what the power failures among these faults did to data that wasn't synced. Returns
+ * undefined if there were none.
  */
 export function unsyncedWrites(
   impacts: readonly Impact[],

@@ -39,7 +39,7 @@ export interface Window {
 
 export const isFailure = ({ error }: Sample): boolean => error !== undefined;
 
-/** The name under which reports show a series, such as "customers (new connections)". */
+/** Returns the name under which reports show a series, such as "customers (new connections)". */
 export const seriesLabel = ({ name, connections }: Omit<Series, "samples">): string =>
   connections ? `${name} (${connections} connections)` : name;
 
@@ -59,13 +59,13 @@ export function describeRequests({ kind, name, connections }: Omit<Series, "samp
   return descriptions[kind];
 }
 
-/** The attempts that began in the steady state or later, or that a fault may have hit. */
+/** Returns the attempts that began in the steady state or later, or that a fault may have hit. */
 export const countedSamples = ({ samples }: Series, { steadyMs, injectedMs }: Window): Sample[] =>
   samples.filter(
     ({ startMs, endMs }) => startMs >= steadyMs || (endMs >= injectedMs && steadyMs < injectedMs),
   );
 
-/** The longest time without a success between `fromMs` and `toMs`. */
+/** Returns the longest time without a success between `fromMs` and `toMs`. */
 export function longestGap(samples: readonly Sample[], fromMs: number, toMs: number): number {
   const successes = samples
     .filter(({ error, endMs }) => !error && endMs >= fromMs && endMs <= toMs)
@@ -80,10 +80,10 @@ export function longestGap(samples: readonly Sample[], fromMs: number, toMs: num
 }
 
 /**
- * How long after a fault requests succeeded again: the end of the longest outage, which is a time
- * without a success in which a request failed. The first requests after the fault don't count by
- * themselves, because it may not have had its effect yet. If none failed, they may have had to
- * wait. The result is 0 if they didn't, and undefined if the outage never ended.
+ * Returns how long after a fault requests succeeded again: the end of the longest outage, which is
+ * a time without a success in which a request failed. The first requests after the fault don't
+ * count by themselves, because it may not have had its effect yet. If none failed, they may have
+ * had to wait. The result is 0 if they didn't, and undefined if the outage never ended.
  */
 export function firstGood(samples: readonly Sample[], injectedMs: number): number | undefined {
   const after = samples.filter(({ endMs }) => endMs >= injectedMs);
@@ -104,8 +104,8 @@ export function firstGood(samples: readonly Sample[], injectedMs: number): numbe
 }
 
 /**
- * How long after a fault the first request that began after it succeeded; 0 if requests took as
- * long before.
+ * Returns how long after a fault the first request that began after it succeeded, or 0 if requests
+ * took as long before.
  */
 function firstWait(samples: readonly Sample[], injectedMs: number): number | undefined {
   const first = samples.find(({ startMs }) => startMs >= injectedMs);
@@ -121,8 +121,8 @@ function firstWait(samples: readonly Sample[], injectedMs: number): number | und
 }
 
 /**
- * The time from `sinceMs` until a probe recovered: the end of the first success after its last
- * failure. 0 if it never failed, undefined if it still fails.
+ * Returns the time from `sinceMs` until a probe recovered: the end of the first success after its
+ * last failure. The result is 0 if it never failed, and undefined if it still fails.
  */
 export function recovery(samples: readonly Sample[], sinceMs: number): number | undefined {
   const after = samples.filter(({ endMs }) => endMs >= sinceMs);

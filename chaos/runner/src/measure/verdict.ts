@@ -208,7 +208,7 @@ export function overall(evaluations: readonly Evaluation[], isIncorrect = false)
   return { verdict, reasons: [...new Set(reasons)] };
 }
 
-/** The upper limits that are set, with times in milliseconds. */
+/** Returns the upper limits that are set, with times in milliseconds. */
 export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[])
     .map((name): [MetricName, number] | undefined => {
@@ -224,7 +224,7 @@ export function limits(expect: Expectations): [MetricName, number][] {
     .filter((limit) => limit !== undefined);
 }
 
-/** The lowest value that a metric may have. */
+/** Returns the lowest value that a metric may have. */
 export const getMinimum = (expect: Expectations, name: MetricName): number =>
   (name === "evictionRate" && expect.evictionRate?.min) || 0;
 

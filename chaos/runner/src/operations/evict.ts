@@ -37,7 +37,10 @@ export async function listDrainedPods(
   );
 }
 
-/** @throws BlockedError if a drain would lose one of these pods, which kubectl refuses too */
+/**
+ * Checks that a drain may evict all of these pods.
+ * @throws BlockedError if a drain would lose one of these pods, which kubectl refuses too
+ */
 export function requireControllers(pods: readonly Stored<Pod>[]): void {
   const names = pods
     .filter((pod) => drainVerdict(pod) === "refuse")

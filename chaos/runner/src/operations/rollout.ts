@@ -58,7 +58,10 @@ export function findRolloutProblem({ spec }: Deployment | StatefulSet): string |
   return rollingUpdate?.partition ? "its update strategy has a partition" : undefined;
 }
 
-/** @throws NoTargetError */
+/**
+ * Reads a workload, and checks that it can be rolled out.
+ * @throws NoTargetError if it can't
+ */
 async function readRollable(ref: WorkloadRef, deps: OperationDeps): Promise<Deployment> {
   const workload = await read(ref, deps);
   const problem = findRolloutProblem(workload);
@@ -66,7 +69,10 @@ async function readRollable(ref: WorkloadRef, deps: OperationDeps): Promise<Depl
   return workload;
 }
 
-/** @throws BlockedError */
+/**
+ * Waits until a workload's rollout is complete and all of its pods are ready.
+ * @throws BlockedError
+ */
 export function waitForRollout(ref: WorkloadRef, deps: OperationDeps): Promise<void> {
   return waitUntilDone(deps, async () => {
     const workload = await read(ref, deps);

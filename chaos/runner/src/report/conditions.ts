@@ -25,8 +25,8 @@ const USERSPACE_CAVEAT =
   "and connections end with kube-proxy. Set spec.proxyMode to nftables to rule that out.";
 
 /**
- * Whether an experiment may involve Services. An application's own connections are invisible here,
- * so any experiment on an application counts.
+ * Returns whether an experiment may involve Services. An application's own connections are
+ * invisible here, so any experiment on an application counts.
  */
 function mayUseServices({ spec }: Outcome["experiment"]): boolean {
   const isAboutCluster = ({ ready }: (typeof spec.steadyState)[number]) =>
@@ -79,8 +79,8 @@ export function conditions(outcome: Outcome, { featured: { run } }: Story): Fact
 }
 
 /**
- * The command that repeats the featured run, or all runs if they passed. It is run in the directory
- * of the files.
+ * Returns the command that repeats the featured run, or all runs if they passed. It is run in the
+ * directory of the files.
  */
 export function replayCommand(
   { experiment, verdict }: Outcome,

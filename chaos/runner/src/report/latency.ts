@@ -36,7 +36,7 @@ function rows(all: readonly Latency[]): string[][] {
 
 const HEADER = ["", "requests", "failed", ...PERCENTILES];
 
-/** The table at the end of what `flotilla chaos run` prints. */
+/** Formats the latency table that `flotilla chaos run` prints at the end. */
 export function latencyText(runs: readonly Run[]): string {
   const found = rows(latencies(runs.map(({ observations }) => observations)));
   return found.length > 0

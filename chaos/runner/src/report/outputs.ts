@@ -11,7 +11,10 @@ export function listOutputs(runs: readonly RunResult[]): { reason: string; outpu
   return [...new Map(all.map((each) => [`${each.reason}\n${each.output}`, each])).values()];
 }
 
-/** The outputs as plain text. Each line is prefixed, so that it can't be mistaken for a verdict. */
+/**
+ * Formats the runs' outputs as plain text. Each line is prefixed, so that it can't be mistaken for
+ * a verdict.
+ */
 export function outputsText(runs: readonly RunResult[]): string {
   return listOutputs(runs)
     .map(

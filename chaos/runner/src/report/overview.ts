@@ -11,7 +11,7 @@ export interface SavedReport extends Result {
   page: string;
 }
 
-/** The machine-readable summary of a report. */
+/** Returns the machine-readable summary of a report. */
 export const summarizeReport = ({ experiment, date, verdict, runs, page }: SavedReport): object => {
   return { experiment, date, verdict, runs: runs.length, page };
 };

@@ -5,8 +5,8 @@ import type { Run } from "../run/run-once.ts";
 const MAX_CHANGES = 8;
 
 /**
- * One line for each role and run, with times that count from the first fault: "Role primary: db-0,
- * nobody at 0.4 s, db-1 at 6.0 s".
+ * Returns one line for each role and run, with times that count from the first fault: "Role
+ * primary: db-0, nobody at 0.4 s, db-1 at 6.0 s".
  */
 export function roleLines(runs: readonly Run[]): string[] {
   return runs.flatMap(({ roles, observations: { injectedMs } }, run) =>

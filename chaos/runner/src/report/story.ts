@@ -80,7 +80,7 @@ function formatHeadline(
   return first.startsWith("the host was busy") ? "the host was too busy for a verdict" : first;
 }
 
-/** The strongest claim that these passed runs support. */
+/** Returns the strongest claim that these passed runs support. */
 function whatHeld(runs: readonly Run[]): string {
   // The targets may differ from run to run.
   const faults = (conjunction?: string) => {
@@ -178,8 +178,8 @@ function whatWorkloadsShow(workloads: readonly ClientWorkloadResult[]): string {
 }
 
 /**
- * Unless all runs passed, returns how many agree with the verdict, and the result of each that the
- * headline doesn't cover.
+ * Returns how many runs agree with the verdict, and the result of each that the headline doesn't
+ * cover. Returns no lines if all runs passed.
  */
 export function runLines({ tally, featured, runs }: Story): string[] {
   if (!tally || featured.verdict === "passed") return [];

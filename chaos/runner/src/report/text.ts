@@ -10,7 +10,7 @@ import { buildStory, runLines } from "./story.ts";
 import { anomaliesText, workloadLine } from "./workloads.ts";
 import { formatFacts } from "./writers/text.ts";
 
-/** The end of what `flotilla chaos run` prints: the verdict, why, and the metrics. */
+/** Formats the end of what `flotilla chaos run` prints: the verdict, why, and the metrics. */
 export function summary(outcome: Outcome): string {
   const { verdict, runs } = outcome;
   const story = buildStory(outcome);

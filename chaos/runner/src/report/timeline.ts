@@ -129,7 +129,7 @@ const group = (headingHtml: string, lanes: readonly Lane[]): string =>
     ? `<div class="group">${headingHtml && `<b>${headingHtml}</b>`}${lanes.map(laneHtml).join("")}</div>`
     : "";
 
-/** The grid, and the faults as bands across all lanes. */
+/** Draws the grid, and the faults as bands across all lanes. */
 function backdrop(axis: TimeAxis, faults: readonly Period[]): string {
   const line = (atMs: number, attributes: string) =>
     `<line${attributes} x1="${axis.x(atMs)}" x2="${axis.x(atMs)}" y2="100%"/>`;
@@ -275,7 +275,7 @@ function eventLane(axis: TimeAxis, events: readonly { atMs: number; text: string
   return { label: "Events", height: 22, shapes: [...dots, ...labels].join("") };
 }
 
-/** The first events and the last ones. */
+/** Renders the first and the last events of a timeline as a list. */
 function eventList(events: readonly { atMs: number; text: string }[], unnumbered: number): string {
   const rows = events.map(
     ({ atMs, text }, i) =>
@@ -335,8 +335,8 @@ function clientLanes(
 }
 
 /**
- * A lane for each outcome. With several servers, what they acknowledged has a lane for each, which
- * is how a split brain shows.
+ * Returns a lane for each outcome. With several servers, each has its own lane for the operations
+ * that it acknowledged, which makes a split brain visible.
  */
 function operationLanes(axis: TimeAxis, { history, anomalies }: ClientWorkloadProgress): Lane[] {
   const culprits = new Map(

@@ -51,7 +51,9 @@ function operationText({ f, value, type, final }: ClientOperation): string {
   return `${final ? "final " : ""}${f}${type === "ok" ? ` -> ${shown}` : ""}`;
 }
 
-/** The operations that went wrong. An anomaly's other operations are what they contradict. */
+/**
+ * Returns the operations that went wrong. An anomaly's other operations are what they contradict.
+ */
 export function findCulprits({ kind, operations }: Anomaly): History {
   if (kind === "stale") return operations.filter(({ f }) => f === "read");
   if (kind === "not-linearizable") return operations.slice(-1);
@@ -59,8 +61,8 @@ export function findCulprits({ kind, operations }: Anomaly): History {
 }
 
 /**
- * A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no
- * further apart are left out.
+ * Builds the rows of an anomaly's table: a header and at most `maxRows` operations, the first and
+ * the last ones. Columns that don't help to tell them apart are left out.
  */
 function buildRows(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
   const { operations, kind } = anomaly;
@@ -110,7 +112,8 @@ function anomalyTable(anomaly: Anomaly): string {
 }
 
 /**
- * The anomalies of the first run that has any. The other runs' are in the HTML and JSON reports.
+ * Returns the anomalies of the first run that has any. Those of the other runs are in the HTML and
+ * JSON reports.
  */
 export function firstAnomalies(
   runs: readonly Pick<RunResult, "workloads">[],
@@ -160,7 +163,7 @@ export function anomalyHtml(anomaly: Anomaly, { withDetails }: { withDetails: bo
   return `<h3 class="${sentenceClass(summary)}">${e(summary)}</h3>${renderTable(ROWS_IN_HTML)}${caption}${details}`;
 }
 
-/** A workload's part of the JSON report. Its history has a file of its own. */
+/** Returns a workload's part of the JSON report. Its history has a file of its own. */
 export function workloadJson({ history, anomalies, ...rest }: ClientWorkloadResult): object {
   const bounded = anomalies.map((anomaly) => ({
     ...anomaly,

@@ -49,7 +49,7 @@ const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 /** How many candidates a message quotes. */
 const MAX_FAILURES = 5;
 
-/** The pods that may hold a role, sorted by name. */
+/** Returns the pods that may hold a role, sorted by name. */
 export function findCandidates(
   { namespace, labelSelector }: Pick<Role, "namespace" | "labelSelector">,
   pods: readonly Stored<Pod>[],
@@ -92,7 +92,10 @@ async function byCommand(
 ): Promise<Holders> {
   const timeoutMs = Math.ceil(durationToMs(role.timeout));
 
-  /** @throws Error unless the role's command succeeds in the pod */
+  /**
+   * Runs the role's command in a pod.
+   * @throws Error unless the role's command succeeds in the pod
+   */
   const runCommand = async (pod: Stored<Pod>): Promise<void> => {
     if (!pod.spec?.nodeName) throw new Error("not scheduled");
 
@@ -167,7 +170,7 @@ async function byLease(
 }
 
 /**
- * Whether a Lease's holder identity names this pod. controller-runtime and Kubernetes' own
+ * Returns whether a Lease's holder identity names this pod. controller-runtime and Kubernetes' own
  * components use the hostname, "_" and a UUID. Others use the pod's name, UID or IP address.
  */
 function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean {

@@ -47,7 +47,7 @@ export interface Control {
   heal(id: string): Promise<ActiveFault | undefined>;
   /** Heals all faults of an owner, including faults that an earlier process injected. */
   healOwned(owner: string): Promise<void>;
-  /** The URLs at which a Service is reachable from the host, one per port. */
+  /** Returns the URLs at which a Service is reachable from the host, one per port. */
   serviceUrls(namespace: string, name: string): Promise<string[]>;
   /**
    * Returns a Unix socket that forwards to an address in the cluster network, such as
@@ -82,7 +82,10 @@ export interface Control {
    * @throws RpcError if the node is off
    */
   agentSocket(node: string): Promise<string>;
-  /** @throws Error if the command can't be started, or doesn't exit in time */
+  /**
+   * Runs a command in a pod's container, and resolves to its exit code and output.
+   * @throws Error if the command can't be started, or doesn't exit in time
+   */
   execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
   /** Omits the pods that have terminated. */
   listListeningPorts(pods: PodRef[]): Promise<ListeningPod[]>;

@@ -64,7 +64,7 @@ export class LeasedFault {
     );
   }
 
-  /** Unix time at which the fault began to take effect. */
+  /** Returns the Unix time at which the fault began to take effect. */
   get sinceMs(): number {
     return this.last.sinceMs;
   }

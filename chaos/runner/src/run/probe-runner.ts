@@ -98,7 +98,7 @@ export class ProbeRunner {
     }
   }
 
-  /** The start time of the oldest in-flight load request; Infinity if there is none. */
+  /** Returns the start time of the oldest in-flight load request, or Infinity if there is none. */
   oldestPendingMs(): number {
     return Math.min(...this.waitingSinceMs.values());
   }
@@ -131,8 +131,8 @@ export class ProbeRunner {
   }
 
   /**
-   * The maximum staleness of a cached API read since the fault started; undefined if there were
-   * none.
+   * Returns the maximum staleness of a cached API read since the fault started, or undefined if
+   * there were none.
    */
   maxStaleness(sinceMs: number): number | undefined {
     const cachedReads = this.clients
@@ -240,8 +240,9 @@ export class ProbeRunner {
   }
 
   /**
-   * Successes and failures alternate while one pod is down or transactions conflict, so failures
-   * that are close together are one event.
+   * Adds a series, and returns a function that records its samples. Failures that are close
+   * together are announced as one event, because successes and failures alternate while one pod is
+   * down or transactions conflict.
    */
   private addIntermittent(description: Omit<Series, "samples">): (sample: Sample) => void {
     const record = this.add(description, { reportsChanges: false });

@@ -230,7 +230,10 @@ class ExperimentRun {
     this.startMs = clock.monotonic();
   }
 
-  /** Does everything that would distort the measurements if it happened later. */
+  /**
+   * Prepares the cluster for the run, doing everything that would distort the measurements if it
+   * happened later.
+   */
   async prepareCluster(): Promise<void> {
     const { deps, experiment, owner, preparations, view } = this;
     const { clock, control, signal } = deps;
@@ -459,7 +462,10 @@ class ExperimentRun {
     };
   }
 
-  /** @throws Error if interrupted */
+  /**
+   * Waits until the steady state holds again after the faults, or the recovery timeout expires.
+   * @throws Error if interrupted
+   */
   private async waitUntilSteadyAgain(
     steadyMs: number,
     alerted: Promise<unknown>,
@@ -560,7 +566,7 @@ function findLostWrites(
   });
 }
 
-/** The times around which logs are of interest, on the monotonic clock. */
+/** Returns the times around which logs are of interest, on the monotonic clock. */
 function listKeyMoments(
   injectedMs: number,
   workloads: readonly ClientWorkloadProgress[],
@@ -594,7 +600,7 @@ async function observeInjection(
   return { ...watched, healed };
 }
 
-/** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
+/** Returns whether a fault consumes CPU itself, so that its load must not count as a busy host. */
 const consumesCpu = (injection: Injection): boolean =>
   injection.kind === "sustained" &&
   injection.fault.kind?.$case === "stress" &&

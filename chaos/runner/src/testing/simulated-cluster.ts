@@ -39,19 +39,20 @@ export class SimulatedCluster {
   /** Called when a snapshot is restored. */
   onRestore: (name: string) => void = () => {};
   /**
-   * The application's HTTP server. It decides on its response first, and sends it after `delayMs`.
+   * Simulates the application's HTTP server, which decides on its response first, and sends it
+   * after `delayMs`.
    */
   serve: (path: string) => { status: number; body?: string; delayMs?: number } = () => ({
     status: 200,
   });
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
-  /** The result of a command in a pod. */
+  /** Returns the result of a command in a pod. */
   exec: (pod: string) => ExecInPodReply | Promise<ExecInPodReply> = () => ({
     exitCode: 0,
     output: "",
   });
-  /** The log of a container, with timestamps. */
+  /** Returns the log of a container, with timestamps. */
   log: (request: LogRequest) => string = () => "";
   etcdLeader = "cp1";
   /** The number of processes that compete for the host's only core. */

@@ -158,7 +158,7 @@ export class AlertWatch {
     return { state: states.includes("pending") ? "pending" : "inactive" };
   }
 
-  /** The name and the expected labels, written as in PromQL. */
+  /** Returns the alert's name and the expected labels, written as in PromQL. */
   private get title(): string {
     const labels = Object.entries(this.alert.labels ?? {}).map(
       ([label, value]) => `${label}=${JSON.stringify(value)}`,

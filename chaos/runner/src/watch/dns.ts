@@ -59,7 +59,10 @@ export async function dnsAttempt(
     });
 }
 
-/** @throws Error if the response is malformed, or has no record of this type */
+/**
+ * Checks that a DNS response reports success and answers the query.
+ * @throws Error if the response is malformed, or has no record of this type
+ */
 function checkResponse(response: Buffer, name: string, type: string): void {
   const { answers = [], flags = 0 } = streamDecode(response);
   const code = flags & CODE_MASK;

@@ -81,7 +81,10 @@ async function resolveServicePort(
   return { url };
 }
 
-/** @throws Error if there is no such Service */
+/**
+ * Resolves a target's URL or Service to a destination that this process can reach.
+ * @throws Error if there is no such Service
+ */
 export async function targetUrl(
   { url, service: serviceRef }: { url?: string; service?: ServicePort },
   deps: RequestDeps,
@@ -95,7 +98,10 @@ export async function targetUrl(
   return resolveServicePort(service, new URL(path, origin), deps);
 }
 
-/** @throws Error if there is no such Service */
+/**
+ * Resolves an HTTP target's destination, and builds the request to send there.
+ * @throws Error if there is no such Service
+ */
 export async function prepareCall(
   target: Omit<HttpTarget, "status">,
   deps: RequestDeps,

@@ -45,15 +45,15 @@ export class NodeLosses {
     this.healedMs ??= this.clock.monotonic();
   }
 
-  /** The number of nodes that became NotReady although no fault took them down. */
+  /** Returns the number of nodes that became NotReady although no fault took them down. */
   get notReadyNodes(): number {
     return this.bystanders.size;
   }
 
   /**
-   * The eviction rate in nodes per second, from the first eviction until nodes came back. The first
-   * eviction doesn't count, since a token bucket allows it at once. Undefined if no fault took a
-   * node down.
+   * Returns the eviction rate in nodes per second, from the first eviction until nodes came back.
+   * The first eviction doesn't count, since a token bucket allows it at once. The result is
+   * undefined if no fault took a node down.
    */
   get evictionRate(): number | undefined {
     if (this.targets.size === 0) return undefined;

@@ -95,7 +95,7 @@ export class Replacements {
   }
 
   /**
-   * Whether no lost pod is a ready endpoint.
+   * Returns whether no lost pod is a ready endpoint.
    * @param slices of all Services
    */
   areUnlisted(slices: readonly EndpointSlice[], pods: readonly Pod[]): boolean {

@@ -1,6 +1,6 @@
 import { isPodReady, isPodTerminating, type Pod } from "@flotilla/api";
 
-/** Whether a pod is ready and not terminating. */
+/** Returns whether a pod is ready and not terminating. */
 export const isReady = (pod: Pod): boolean => isPodReady(pod) && !isPodTerminating(pod);
 
 /** Names a pod that isn't ready, with the reason that is known: "web-1 (ImagePullBackOff)". */

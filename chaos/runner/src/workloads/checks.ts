@@ -84,7 +84,10 @@ async function runCheck(
   }
 }
 
-/** @throws ExitError if the Job has failed because a container did */
+/**
+ * Creates a check's Job, waits until it completes, and then deletes it.
+ * @throws ExitError if the Job has failed because a container did
+ */
 async function runJob(
   check: string,
   { namespace, spec }: NonNullable<CheckSpec["job"]>,

@@ -127,8 +127,8 @@ export const listWorkloadProblems = (results: readonly ClientWorkloadResult[]): 
   ]);
 
 /**
- * The worst downtime and window of lost data. The window is unknown if the data wasn't read back,
- * or if the lost writes can't be named.
+ * Returns the worst downtime and window of lost data. The window is unknown if the data wasn't read
+ * back, or if the lost writes can't be named.
  */
 export function workloadMetrics(
   results: readonly ClientWorkloadResult[],

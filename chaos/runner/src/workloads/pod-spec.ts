@@ -39,8 +39,8 @@ export const ownerLabels = (
 });
 
 /**
- * The keys in the workload's Secret, which has the values of its variables and the contents of its
- * files.
+ * Returns the key of a variable's value in the workload's Secret. That Secret also has the contents
+ * of the workload's files.
  */
 export const envKey = (index: number): string => `env-${index}`;
 export const fileKey = (index: number): string => `file-${index}`;
@@ -125,7 +125,7 @@ function onNodeFileSystem(
 }
 
 /**
- * The command that starts a client's process, for its node's shell.
+ * Returns the command that starts a client's process, for its node's shell.
  * @throws Error if the pod isn't running
  */
 export function execCommand(workload: ClientWorkloadSpec, pod: Pod): string[] {

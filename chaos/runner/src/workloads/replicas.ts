@@ -84,8 +84,8 @@ export async function findReplicas(
 }
 
 /**
- * Whether two pods are replicas of the same server. They need not have the same controller, because
- * charts often have one StatefulSet for the primary, and another for its replicas.
+ * Returns whether two pods are replicas of the same server. They need not have the same controller,
+ * because charts often have one StatefulSet for the primary, and another for its replicas.
  */
 function arePeers(a: Pod, b: Pod): boolean {
   const share = (get: (pod: Pod) => string | number | undefined) =>
@@ -99,7 +99,7 @@ function arePeers(a: Pod, b: Pod): boolean {
   return a === b || share((pod) => getControllerRef(pod)?.uid) || (isSameRelease && isSameServer);
 }
 
-/** The addresses that a built-in client is configured with. */
+/** Returns the addresses that a built-in client is configured with. */
 function listServerUrls(
   { redis, postgres, etcd, nats, http }: ClientWorkloadSpec,
   variables: ReplicaDeps["variables"],

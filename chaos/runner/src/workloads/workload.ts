@@ -69,7 +69,7 @@ export class ClientWorkload {
     return attempts;
   }
 
-  /** How a client has crashed, if one has. */
+  /** Returns how a client has crashed, if one has. */
   get crash(): string | undefined {
     return this.clients.find(({ crash }) => crash)?.crash;
   }
@@ -153,8 +153,8 @@ export class ClientWorkload {
 }
 
 /**
- * Whether a final read makes an earlier one redundant. A final read may return all data and is
- * repeated for minutes, so the history only keeps those that a checker needs.
+ * Returns whether a final read makes an earlier one redundant. A final read may return all data and
+ * is repeated for minutes, so the history only keeps those that a checker needs.
  */
 function supersedes(read: ClientOperation, earlier: ClientOperation): boolean {
   if (

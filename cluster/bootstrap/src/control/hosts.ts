@@ -125,7 +125,7 @@ export const getInternalIp = ({ status }: Node): string =>
   status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
 
 /**
- * Whether the host is behind NAT. Its node IP is then the first address of its pod CIDR
+ * Returns whether the host is behind NAT. Its node IP is then the first address of its pod CIDR
  * (`flotilla join --behind-nat`).
  */
 const isBehindNat = (node: Node): boolean =>

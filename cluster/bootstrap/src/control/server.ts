@@ -96,7 +96,10 @@ export async function startControlServer(
   };
 }
 
-/** The control backend of a multi-host cluster. It finds the hosts through the Kubernetes API. */
+/**
+ * Creates the control backend of a multi-host cluster. It finds the hosts through the Kubernetes
+ * API.
+ */
 function controlBackend(
   view: ClusterView,
   leases: FaultLeases,

@@ -88,7 +88,10 @@ export class FaultLeases {
   private readonly backoff: Backoff;
   private timer: Timer | undefined;
 
-  /** @param orphans the faults of a flotillad that crashed. They stay until `healOrphans` */
+  /**
+   * Creates the list of faults, with an entry for each orphan.
+   * @param orphans the faults of a flotillad that crashed. They stay until `healOrphans`
+   */
   constructor(deps: FaultLeasesDeps, orphans: readonly SavedFault[] = []) {
     this.deps = deps;
     this.backoff = new Backoff(RETRY, deps.random);

@@ -21,8 +21,8 @@ export const portMatches = ({
 ];
 
 /**
- * Whether the fault only drops packets between nodes, which nftables can do without the fault
- * agent.
+ * Returns whether the fault only drops packets between nodes, which nftables can do without the
+ * fault agent.
  */
 export const isLossOnly = ({
   podFlows,
@@ -45,8 +45,8 @@ export function droppedPackets(json: string): number {
 }
 
 /**
- * Whether a string is an IP address or a CIDR. Anything else must not be interpolated into nft
- * rules.
+ * Returns whether a string is an IP address or a CIDR. Anything else must not be interpolated into
+ * nft rules.
  */
 export function isIpOrCidr(text: string): boolean {
   const [address = "", prefix = "0", ...rest] = text.split("/");

@@ -26,8 +26,8 @@ export class ServiceTargets {
   }
 
   /**
-   * Each call returns the next address, as round-robin DNS does. Uses the last known addresses if
-   * the API is unavailable.
+   * Returns the next address in turn, as round-robin DNS does. If the API is unavailable, it uses
+   * the last known addresses.
    */
   async next(): Promise<string | undefined> {
     if (this.clock.monotonic() - this.resolvedMs >= CACHE_TTL_MS) {

@@ -207,12 +207,12 @@ export class Cluster {
     return this.state.status;
   }
 
-  /** The spec, with the proxy mode that experiments currently ask for. */
+  /** Returns the spec, with the proxy mode that experiments currently ask for. */
   get effectiveSpec(): ClusterSpec {
     return this.isNftablesHeld ? withKernelProxy(this.spec) : this.spec;
   }
 
-  /** The KubeletConfiguration of the first node. The others only differ by their disks. */
+  /** Returns the KubeletConfiguration of the first node. The others only differ by their disks. */
   get kubeletConfiguration(): string {
     return kubeletFiles(this.all()[0]!.context)["config.yaml"];
   }

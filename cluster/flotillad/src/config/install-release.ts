@@ -120,7 +120,7 @@ async function addMissingPrograms(from: string, to: string, release: Release): P
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
-/** Whether the value of `--upstream` is a directory with kubeadm and the kubelet. */
+/** Returns whether the value of `--upstream` is a directory with kubeadm and the kubelet. */
 export const hasNodePrograms = (source: string): boolean =>
   isAbsolute(source) && NODE_PROGRAMS.every((name) => existsSync(join(source, name)));
 

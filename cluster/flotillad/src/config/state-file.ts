@@ -35,7 +35,7 @@ export type PendingOperation =
   /** These nodes are off, and their files are being deleted. */
   | { kind: "remove-nodes"; nodes: string[] };
 
-/** Whether the nodes' files are being replaced, so that none of them may start. */
+/** Returns whether the nodes' files are being replaced, so that none of them may start. */
 export const isRestoring = ({ pending }: Pick<ClusterState, "pending">): boolean =>
   pending?.kind === "restore";
 

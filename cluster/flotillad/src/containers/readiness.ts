@@ -13,8 +13,8 @@ const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
 const TIMEOUT_MS = 5000;
 
 /**
- * Whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The API has
- * times in whole seconds.
+ * Returns whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The
+ * API has times in whole seconds.
  */
 export function isReadySince({ status }: Node, sinceMs: number): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");

@@ -9,7 +9,7 @@ import { Images } from "./images.ts";
 
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
 
-/** Handlers of the image RPCs. */
+/** Creates the handlers of the image RPCs. */
 export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
 

@@ -5,7 +5,7 @@ import type { ControlService } from "@flotilla/rpc/control";
 import type { Daemon } from "../daemon/index.ts";
 import { snapshotProblem } from "../snapshots/index.ts";
 
-/** Handlers of the snapshot RPCs. */
+/** Creates the handlers of the snapshot RPCs. */
 export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
 

@@ -141,9 +141,8 @@ export class Daemon {
     const state = readState(layout.clusterFile);
     if (state) {
       this.current = this.newCluster(state);
-    }
-    // A new cluster must not be created on top of the certificates and the etcd data of an old one.
-    else if (existsSync(join(layout.state, "nodes"))) {
+    } else if (existsSync(join(layout.state, "nodes"))) {
+      // A new cluster must not be created on top of an old one's certificates and etcd data.
       throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     }
     this.faults = host.createFaults(layout, () => this.cluster(), deps);
@@ -395,6 +394,7 @@ export class Daemon {
     });
   }
 
+  /** Stops a node, or the whole cluster if `node` is empty. The latter cancels pending starts. */
   stop(node: string, steps: Steps): Promise<void> {
     if (!node) {
       this.starting.abort();
@@ -465,6 +465,7 @@ export class Daemon {
     );
   }
 
+  /** Exports a snapshot, or else the running cluster, as the source of a temporary cluster. */
   exportForTemporary(
     { snapshot, path }: ExportForTemporaryRequest,
     steps: Steps,
@@ -479,6 +480,10 @@ export class Daemon {
     );
   }
 
+  /**
+   * Returns the cluster, after checking that a snapshot of it can be saved now.
+   * @throws UsageError if it can't
+   */
   private async requireSavable(): Promise<Cluster> {
     const cluster = this.cluster();
     if (!this.running() || isRestoring(cluster.state)) {
@@ -570,6 +575,10 @@ export class Daemon {
     };
   }
 
+  /**
+   * Returns what a client needs to open a shell on a node.
+   * @throws UsageError if the node isn't running, or its container is paused
+   */
   enter(name: string): NodeShellReply {
     const node = this.node(name);
     if (node.state === "dead") {

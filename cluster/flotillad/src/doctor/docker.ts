@@ -40,7 +40,7 @@ export async function inspectDocker(
 }
 
 /**
- * Whether Docker sees the same process IDs and paths as flotillad. If flotillad runs in a
+ * Returns whether Docker sees the same process IDs and paths as flotillad. If flotillad runs in a
  * container, Docker may see different pids and different files at the same paths.
  */
 async function sharesPidsAndPaths(

@@ -22,7 +22,7 @@ const getTableName = (link: FirewallScope): string =>
   `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 
 /**
- * The cluster's nftables table:
+ * Returns the cluster's nftables table:
  * - Masquerades outbound connections, because other hosts have no route to the cluster.
  * - Drops new connections from other hosts into the cluster, even though this host forwards
  *   packets.
@@ -53,8 +53,8 @@ interface Rule {
 }
 
 /**
- * Rules for the chains that Docker, ufw and the user's own iptables rules share. Docker and ufw
- * drop all packets that no rule accepts, and another table can't overrule that.
+ * Returns the rules for the chains that Docker, ufw and the user's own iptables rules share. Docker
+ * and ufw drop all packets that no rule accepts, and another table can't overrule that.
  */
 const acceptRules = ({ name }: FirewallScope): Rule[] => [
   { table: "filter", chain: "INPUT", match: `-i ${name} -j ACCEPT` },
@@ -66,7 +66,7 @@ const acceptRules = ({ name }: FirewallScope): Rule[] => [
   { table: "filter", chain: "FORWARD", match: `-i ${name} -j ACCEPT` },
 ];
 
-/** The equivalent of the nftables table, for hosts that only have iptables. */
+/** Returns the equivalent of the nftables table, for hosts that only have iptables. */
 const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
   ...listSourceSubnets(addresses).map(
     (source): Rule => ({

@@ -119,14 +119,17 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   /**
-   * Whether the member may be running. If its node is unreachable, the member may still be running
-   * with the fault.
+   * Returns whether the member may be running. If its node is unreachable, the member may still be
+   * running with the fault.
    */
   private mayBeRunning(): Promise<boolean> {
     return this.isRunning().catch(() => true);
   }
 
-  /** Whether the member has exited and not restarted. The kubelet's backoff can last minutes. */
+  /**
+   * Returns whether the member has exited and not restarted. The kubelet's backoff can last
+   * minutes.
+   */
   private async hasExited(): Promise<boolean> {
     if (await this.mayBeRunning()) return false;
     this.countExit();

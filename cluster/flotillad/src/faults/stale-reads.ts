@@ -3,9 +3,12 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 
 /** The revisions that show whether reads are stale. */
 export interface Revisions {
-  /** etcd's current revision. */
+  /** Returns etcd's current revision. */
   stored(): Promise<number>;
-  /** The revision of the API server's watch cache, which serves reads with resourceVersion=0. */
+  /**
+   * Returns the revision of the API server's watch cache, which serves reads with
+   * resourceVersion=0.
+   */
   served(): Promise<number>;
 }
 

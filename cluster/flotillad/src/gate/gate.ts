@@ -91,7 +91,7 @@ export class Gate {
     return new Permit(listPendingLosses(pending));
   }
 
-  /** Whether `pass` would save a snapshot. */
+  /** Returns whether `pass` would save a snapshot. */
   get needsSnapshot(): boolean {
     return this.state.kind === "unsaved";
   }

@@ -13,7 +13,7 @@ export type Loss =
   /** etcd's data in the format of the current release, which the next one converts for good. */
   | { kind: "etcd-data" };
 
-/** Whether somebody who has accepted `accepted` has also accepted `loss`. Pure. */
+/** Returns whether somebody who has accepted `accepted` has also accepted `loss`. */
 export function includesLoss(accepted: Loss, loss: Loss): boolean {
   switch (accepted.kind) {
     case "cluster":

@@ -39,15 +39,15 @@ import { nodeCgroup, podsCgroup } from "./resources.ts";
 import { describeRoot } from "./root-file-system.ts";
 
 /**
- * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the
- * containers by them. The name isn't enough, since clusters with different FLOTILLA_HOME may have
- * the same one.
+ * Returns the labels for every Docker container of a cluster. `flotilla kill` and `flotilla down`
+ * find the containers by them. The name isn't enough, since clusters with different FLOTILLA_HOME
+ * may have the same one.
  */
 export const clusterLabels = (cluster: string, layout: Layout): string[] => [
   `flotilla.cluster=${cluster}`,
   `flotilla.id=${layout.id}`,
 ];
-/** Labels on a node's Docker containers. */
+/** Returns the labels for a node's Docker containers. */
 export const nodeContainerLabels = ({
   spec,
   node,
@@ -219,9 +219,9 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
 }
 
 /**
- * Whether the kubelet must bind-mount subPaths. Our runtime validates subPaths itself. Docker and
- * containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet runs in the
- * user namespace of a rootless cluster.
+ * Returns whether the kubelet must bind-mount subPaths. Our runtime validates subPaths itself.
+ * Docker and containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet
+ * runs in the user namespace of a rootless cluster.
  */
 const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);

@@ -59,8 +59,8 @@ export async function chooseNodeStorage(
 }
 
 /**
- * Whether /dev is the host's devtmpfs. A container's /dev is a copy, in which new loop devices
- * don't appear.
+ * Returns whether /dev is the host's devtmpfs. A container's /dev is a copy, in which new loop
+ * devices don't appear.
  */
 function hasHostDevices(): boolean {
   return /^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"));
@@ -82,8 +82,8 @@ function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
 }
 
 /**
- * Whether a Docker daemon runs in this process's mount namespace. Otherwise it would bind empty
- * directories into containers.
+ * Returns whether a Docker daemon runs in this process's mount namespace. Otherwise it would bind
+ * empty directories into containers.
  */
 function dockerSeesMounts(endpoint: string): boolean {
   const socket = endpoint.replace(/^unix:\/\//, "");

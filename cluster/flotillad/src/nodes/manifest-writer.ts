@@ -57,7 +57,7 @@ export class ManifestWriter {
     return "written";
   }
 
-  /** Whether a user has changed the manifest since it was written. */
+  /** Returns whether a user has changed the manifest since it was written. */
   isEdited(name: string): boolean {
     const file = join(this.dir, name);
     const found = lstatSync(file, { throwIfNoEntry: false });

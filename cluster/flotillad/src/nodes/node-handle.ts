@@ -128,8 +128,8 @@ export class NodeHandle implements AgentNode {
   }
 
   /**
-   * What is known about the node's container. Without one, the agent counts as responsive, because
-   * flotillad keeps it running.
+   * Returns what is known about the node's container. If the node has none, the agent counts as
+   * responsive, because flotillad keeps it running.
    */
   get container(): Presence {
     return this.process ? "responsive" : this.agent.presence;
@@ -140,28 +140,31 @@ export class NodeHandle implements AgentNode {
     return this.container === "silent" && state === "running" ? "paused" : state;
   }
 
-  /** Whether the node is on, but its disk rejects all writes, because the host's disk was full. */
+  /**
+   * Returns whether the node is on, but its disk rejects all writes, because the host's disk was
+   * full.
+   */
   get hasFailedDisk(): boolean {
     return this.status?.diskFailed ?? false;
   }
 
-  /** Why the node can open devices that aren't its own, or "" if it can't. */
+  /** Returns why the node can open devices that aren't its own, or "" if it can't. */
   get deviceProblem(): string {
     return this.status?.deviceProblem ?? "";
   }
 
-  /** Unix time at which the action FREEZE last stopped the node's processes. */
+  /** Returns the Unix time at which the action FREEZE last stopped the node's processes. */
   get frozenMs(): number {
     return this.status?.frozenMs ?? 0;
   }
 
-  /** The MAC address of the node's network interface, or "" if it has none. */
+  /** Returns the MAC address of the node's network interface, or "" if it has none. */
   get peerAddress(): string {
     return this.status?.macAddress ?? "";
   }
 
   /**
-   * The kubelet's command line, its configuration and the node's size. The kubelet must be
+   * Returns the kubelet's command line, its configuration and the node's size. The kubelet must be
    * restarted when they change.
    */
   get kubeletSettings(): string {
@@ -203,8 +206,8 @@ export class NodeHandle implements AgentNode {
   }
 
   /**
-   * Like `call`, for a call that lasts until the agent ends it or the signal aborts. It then
-   * rejects with the signal's reason.
+   * Calls a streaming method of the agent, until the agent ends the call or the signal aborts.
+   * After an abort, it rejects with the signal's reason.
    */
   async stream<Q, R>(
     method: ServerStreamMethod<Q, R>,
@@ -272,8 +275,8 @@ export class NodeHandle implements AgentNode {
   }
 
   /**
-   * Like `power`, for an action that turns the node off. It does nothing if there is no agent,
-   * since nothing runs then.
+   * Turns the node off with this power action. It does nothing if there is no agent, since nothing
+   * runs then.
    */
   async powerOff(action: PowerRequest_Action): Promise<void> {
     const hasAgent = this.process
@@ -314,7 +317,7 @@ export class NodeHandle implements AgentNode {
     return messages;
   }
 
-  /** Whether the agent runs this component, rather than the kubelet. */
+  /** Returns whether the agent runs this component, rather than the kubelet. */
   isService(component: string): boolean {
     return nodeServices(this.context).some(({ name }) => name === component);
   }

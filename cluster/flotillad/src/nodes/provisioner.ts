@@ -205,7 +205,7 @@ export class NodeProvisioner {
   }
 }
 
-/** Whether a relative path exists below `root`, and leads through no symlink. */
+/** Returns whether a relative path exists below `root`, and leads through no symlink. */
 function hasOnlyDirectories(root: string, path: string): boolean {
   const isDirectory = lstatSync(join(root, path), { throwIfNoEntry: false })?.isDirectory();
   return isDirectory === true && (path === "." || hasOnlyDirectories(root, dirname(path)));

@@ -12,8 +12,9 @@ const MAX_CONNECTIONS = 512;
 const IDLE_TIMEOUT_MS = 300_000;
 
 /**
- * Whether a website may have made a browser send this request. A site can point its own name at
- * 127.0.0.1 (DNS rebinding). Under any other name, browsers add Origin to the requests that write.
+ * Returns whether a website may have made a browser send this request. A site can point its own
+ * name at 127.0.0.1 (DNS rebinding). Under any other name, browsers add Origin to the requests that
+ * write.
  */
 const mayBeFromWebsite = ({ headers }: IncomingMessage): boolean =>
   !LOOPBACK_HOST.test(headers.host ?? "") || headers.origin !== undefined;

@@ -44,7 +44,7 @@ export class Health {
     return true;
   }
 
-  /** Whether the server is up, and has also passed its last check. */
+  /** Returns whether the server is up, and has also passed its last check. */
   get isPassing(): boolean {
     return this.state === "up" && this.streak === 0;
   }

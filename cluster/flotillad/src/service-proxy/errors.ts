@@ -17,7 +17,7 @@ export class ProxyError extends Error {
     this.suggestions = suggestions;
   }
 
-  /** Whether the error may clear within seconds, so that browsers should retry. */
+  /** Returns whether the error may clear within seconds, so that browsers should retry. */
   get isTransient(): boolean {
     return this.code === 503;
   }

@@ -78,9 +78,9 @@ export class Router {
   }
 
   /**
-   * Whether a site's pages may use a host. Pages from this machine or from the cluster may use any
-   * host. The host of an Ingress may also be a real website, so it only gets other such hosts,
-   * which lead here only if their DNS records or the user's settings say so.
+   * Returns whether a site's pages may use a host. Pages from this machine or from the cluster may
+   * use any host. The host of an Ingress may also be a real website, so it only gets other such
+   * hosts, which lead here only if their DNS records or the user's settings say so.
    */
   async isTrustedSite(site: string, host: string): Promise<boolean> {
     if (isIP(site)) {
@@ -94,8 +94,8 @@ export class Router {
   }
 
   /**
-   * Whether an address belongs to a pod, a Service or a node. The host's own addresses in the node
-   * subnet are excluded.
+   * Returns whether an address belongs to a pod, a Service or a node. The host's own addresses in
+   * the node subnet are excluded.
    */
   isClusterAddress(address: string): boolean {
     const network = this.network();

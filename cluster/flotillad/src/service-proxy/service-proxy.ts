@@ -31,8 +31,8 @@ const LOOPBACK = "127.0.0.1";
 /** Keep-alive timeout for browser connections. */
 const IDLE_MS = 60_000;
 /**
- * The TLS alerts for connections that can't be proxied: unrecognized_name and internal_error (RFC
- * 8446, section 6).
+ * Encodes a fatal TLS alert for a connection that can't be proxied. The proxy sends
+ * unrecognized_name and internal_error (RFC 8446, section 6).
  */
 const alert = (description: number): Buffer => Buffer.from([21, 3, 3, 0, 2, 2, description]);
 const UNRECOGNIZED_NAME = alert(112);
@@ -100,13 +100,13 @@ export class ServiceProxy {
     );
   }
 
-  /** The listening port, or undefined while closed. */
+  /** Returns the listening port, or undefined while closed. */
   get port(): number | undefined {
     return this.opened?.port;
   }
 
   /**
-   * Whether flotillad runs in a container, where users can only reach the ports that Docker
+   * Returns whether flotillad runs in a container, where users can only reach the ports that Docker
    * publishes.
    */
   get isPublished(): boolean {

@@ -275,8 +275,8 @@ const getVolumePath = ({ spec }: PersistentVolume): string | undefined =>
   spec?.hostPath?.path ?? spec?.local?.path;
 
 /**
- * Whether a namespace or a volume is being deleted. A deletion that is under way could go on after
- * the restore.
+ * Returns whether a namespace or a volume is being deleted. A deletion that is under way could go
+ * on after the restore.
  */
 export const isDeleting = (live: readonly KeyLine[], namespace: string): boolean =>
   live.some((line) => getKeyPath(line).startsWith(DELETION_POD)) ||

@@ -281,8 +281,8 @@ export class InPlaceRestore {
 }
 
 /**
- * Whether two objects are equal as JSON. A snapshot's spec has been through JSON, which drops
- * undefined fields.
+ * Returns whether two objects are equal as JSON. A snapshot's spec has been through JSON, which
+ * drops undefined fields.
  */
 const isSameJson = (a: object, b: object): boolean =>
   isDeepStrictEqual(JSON.parse(JSON.stringify(a)), JSON.parse(JSON.stringify(b)));

@@ -45,8 +45,8 @@ const DISCARD_TIMEOUT_MS = 10_000;
 const NEVER = new AbortController().signal;
 
 /**
- * Whether a node can be restored as it is. Otherwise it is removed, and created again if the
- * snapshot has it.
+ * Returns whether a node can be restored as it is. Otherwise it is removed, and created again if
+ * the snapshot has it.
  */
 function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): boolean {
   const other = saved.nodes.find(({ name }) => name === node.name);
@@ -130,7 +130,8 @@ export class Restore {
   }
 
   /**
-   * Changes nothing but the nodes' staging directories, which `discardStaged` removes.
+   * Copies the snapshot's files to the nodes. It changes nothing but the nodes' staging
+   * directories, which `discardStaged` removes.
    * @throws UsageError
    */
   async stage(steps: Steps, canceled: AbortSignal): Promise<void> {

@@ -142,7 +142,10 @@ export async function writeSnapshot(
   return completeSnapshot(deps, cluster, keys, copy.paths, images);
 }
 
-/** Like `pauseAndCopy`, for nodes that are frozen already. */
+/**
+ * Copies the files of nodes that are frozen already, and resolves to etcd's keys of the same
+ * instant. See `pauseAndCopy`.
+ */
 async function copyFrozen(
   deps: SnapshotDeps,
   cluster: Cluster,

@@ -55,7 +55,7 @@ export interface SnapshotPaths {
   /** etcd's keys, as `formatKeyLines` writes them. */
   keys: string;
   node(name: string): string;
-  /** The files of an entry of `SnapshotImages.registered`. */
+  /** Returns the path of the files of an entry of `SnapshotImages.registered`. */
   image(index: number): string;
 }
 

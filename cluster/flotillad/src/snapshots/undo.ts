@@ -23,7 +23,7 @@ const PODS = "var/lib/kubelet/pods";
 const KEPT_NEWEST = 5;
 const KEPT_DAYS = 7;
 
-/** Whether a snapshot is named like an undo snapshot. */
+/** Returns whether a snapshot is named like an undo snapshot. */
 export const isUndoName = (name: string): boolean => name.startsWith(PREFIX);
 
 /** Describes the rule of `listExpired` for users. */

@@ -74,7 +74,10 @@ export const volumeDirectories = (keys: readonly KeyLine[], node: NodeSpec): str
     .map((volume) => directoryOn(node, volume))
     .filter((directory) => directory !== undefined);
 
-/** Like `volumeDirectories`, for the bound PersistentVolumes that aren't tied to another node. */
+/**
+ * Returns the directories that bound PersistentVolumes may have on a node, leaving out the volumes
+ * that are tied to another node.
+ */
 export function boundDirectories(keys: readonly KeyLine[], node: NodeSpec): string[] {
   return listObjects<PersistentVolume>(keys, "persistentvolumes")
     .filter((volume) => volume.spec?.claimRef)

@@ -64,8 +64,8 @@ export class FaultFsRule {
   }
 
   /**
-   * Whether the rule is in effect. It ends when it is healed or when faultfs exits, as in a power
-   * failure.
+   * Returns whether the rule is in effect. It ends when it is healed or when faultfs exits, as in a
+   * power failure.
    */
   get isActive(): boolean {
     return !this.socket.destroyed;

@@ -35,7 +35,7 @@ export function listeningIn(pid: number): ListeningPort[] {
   }));
 }
 
-/** Whether a TCP port has a listener in a process's network namespace. */
+/** Returns whether a TCP port has a listener in a process's network namespace. */
 export const listensOn = (pid: number, port: number): boolean =>
   listeningIn(pid).some((socket) => socket.port === port);
 

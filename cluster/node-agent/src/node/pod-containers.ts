@@ -88,7 +88,7 @@ export function findProcesses({ main }: PodContainer, init: ProcessId | undefine
     .filter((stat) => stat !== undefined);
 }
 
-/** Whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */
+/** Returns whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */
 function isInitProcess(pid: number): boolean {
   const status = unlessErrorCode(["ENOENT", "ESRCH"], () =>
     readFileSync(`/proc/${pid}/status`, "utf8"),

@@ -182,8 +182,8 @@ export class Power {
   }
 
   /**
-   * Whether the node is on, but its disk rejects all writes, because the host's disk was full. It
-   * may be a few seconds out of date.
+   * Returns whether the node is on, but its disk rejects all writes, because the host's disk was
+   * full. It may be a few seconds out of date.
    */
   get hasFailedDisk(): boolean {
     const nowMs = this.deps.clock.monotonic();
@@ -386,8 +386,8 @@ export class Power {
   }
 
   /**
-   * The storage that loses unsynced writes in a power failure: the node's disk, which contains its
-   * volumes, or else only the volumes.
+   * Returns the storage that loses unsynced writes in a power failure: the node's disk, which
+   * contains its volumes, or else only the volumes.
    */
   private get storage(): NodeDisk | VolumeDisks {
     return this.disk ?? this.volumes;

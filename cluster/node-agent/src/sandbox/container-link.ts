@@ -52,8 +52,8 @@ export class ContainerLink {
   }
 
   /**
-   * The container's first Ethernet interface, or undefined while it is disconnected from all
-   * networks.
+   * Returns the container's first Ethernet interface, or undefined while it is disconnected from
+   * all networks.
    */
   get link(): (Link & { index: string }) | undefined {
     const [device] = readdirSync(DEVICES).filter((name) => /^eth\d+$/.test(name));

@@ -42,7 +42,10 @@ export interface Sandbox {
    * it.
    */
   setLink(state: "up" | "down"): Promise<void>;
-  /** Whether a process belongs to the sandbox itself, and keeps running while the node is off. */
+  /**
+   * Returns whether a process belongs to the sandbox itself, and keeps running while the node is
+   * off.
+   */
   owns(process: ProcessId): boolean;
   close(): void;
 }

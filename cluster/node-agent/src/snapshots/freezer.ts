@@ -162,8 +162,8 @@ function generations(all: readonly ProcessId[]): ProcessId[][] {
 }
 
 /**
- * Whether no thread of a process can still be in a system call that writes. The state letters are
- * defined in proc(5).
+ * Returns whether no thread of a process can still be in a system call that writes. The state
+ * letters are defined in proc(5).
  */
 function hasStopped(id: ProcessId, waitedMs: number): boolean {
   const states = waitedMs < BLOCKED_MS ? "TtZX" : "TtZXD";

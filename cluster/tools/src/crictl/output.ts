@@ -112,6 +112,6 @@ export function addLabel(
 export const newestFirst = <T extends { createdAt: string }>(items: readonly T[]): T[] =>
   items.toSorted((a, b) => Number(BigInt(b.createdAt) - BigInt(a.createdAt)));
 
-/** Whether a text matches a filter, which is a regular expression. */
+/** Returns whether a text matches a filter, which is a regular expression. */
 export const matches = (pattern: string | undefined, text = ""): boolean =>
   pattern === undefined || new RegExp(pattern).test(text);

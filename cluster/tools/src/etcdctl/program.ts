@@ -28,8 +28,8 @@ const GLOBAL: [flags: string, help: string, value?: string][] = [
 ];
 
 /**
- * A client for any server with etcd's v3 API. Its commands, options and output match upstream's
- * etcdctl.
+ * Creates the `etcdctl` command, a client for any server with etcd's v3 API. Its commands, options
+ * and output match upstream's etcdctl.
  */
 export function createProgram(deps: CtlDeps): Command {
   const program = new Command("etcdctl").description("A simple command line client for etcd3.");

@@ -11,7 +11,7 @@ interface TextProps {
   children?: ComponentChildren;
 }
 
-/** A collapsible text that is loaded when expanded. */
+/** Renders a collapsible text that is loaded when expanded. */
 export const CollapsibleText = ({ none, ...props }: TextProps) => (
   <Loaded
     {...props}

@@ -5,7 +5,7 @@ import { findDifferences } from "./differences.ts";
 
 const LIMIT = 200;
 
-/** The differences between the two compared times. */
+/** Renders the differences between the two compared times. */
 export function Compared() {
   const dashboard = useDashboard();
   const settings = useSettings();

@@ -26,7 +26,7 @@ import { SelectedEvent } from "./selected-event.tsx";
 
 const WITH_LOGS: string[] = ["process", "member", "pod"];
 
-/** The side panel: details of the selection, or an overview if nothing is selected. */
+/** Renders the side panel: details of the selection, or an overview if nothing is selected. */
 export function Details() {
   const dashboard = useDashboard();
   return (

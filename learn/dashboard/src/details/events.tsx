@@ -8,7 +8,7 @@ import { isAbout } from "./is-about.ts";
 
 const LIMIT = 40;
 
-/** The selection's events, newest first. */
+/** Renders the selection's events, newest first. */
 export function Events({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const texts = useTexts();

@@ -1,7 +1,7 @@
 import { type ClusterEvent, getSubject } from "@flotilla/recording";
 import type { Selected } from "../state/dashboard.ts";
 
-/** Whether an event concerns the selection. */
+/** Returns whether an event concerns the selection. */
 export function isAbout(event: ClusterEvent, selected: Selected): boolean {
   const [type, name, other] = selected.split("/");
   if (event.type === "raft-traced") return false;

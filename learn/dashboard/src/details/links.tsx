@@ -8,7 +8,7 @@ import { linkFaults } from "../state/links.ts";
  */
 const LIMIT = 12;
 
-/** A node's network links, which can be selected to inject a fault. */
+/** Renders a node's network links, which can be selected to inject a fault. */
 export function Links({ node }: { node: string }) {
   const dashboard = useDashboard();
   const { details } = useTexts();

@@ -3,7 +3,9 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { CollapsibleText } from "./collapsible-text.tsx";
 import { findObjectRef } from "./object-ref.ts";
 
-/** The selection's Kubernetes object at the displayed time. Editable in the live view. */
+/**
+ * Renders the selection's Kubernetes object at the displayed time. It is editable in the live view.
+ */
 export function ObjectText({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { details } = useTexts();

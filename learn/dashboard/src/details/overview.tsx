@@ -26,7 +26,7 @@ function ReplayButton({ since }: { since: number }) {
   );
 }
 
-/** The active faults and recent incidents, which are shown while nothing is selected. */
+/** Renders the active faults and recent incidents, which are shown while nothing is selected. */
 export function Overview() {
   const dashboard = useDashboard();
   const texts = useTexts();

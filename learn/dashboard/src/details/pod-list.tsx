@@ -3,8 +3,8 @@ import { countUnlisted } from "../state/fleet.ts";
 import { splitKey } from "../text/names.ts";
 
 /**
- * A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen
- * reader users.
+ * Renders a node's pods by name. In a large cluster, this makes them accessible to keyboard and
+ * screen reader users.
  */
 export function PodList({ node }: { node: string }) {
   const dashboard = useDashboard();

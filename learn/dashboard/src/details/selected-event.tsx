@@ -8,7 +8,7 @@ import { getDisplayName } from "../text/names.ts";
 /** How long each component is highlighted while a trace is replayed. */
 const STEP_MS = 700;
 
-/** The event selected on the timeline. A request also shows its trace. */
+/** Renders the event selected on the timeline. A request also shows its trace. */
 export function SelectedEvent() {
   const dashboard = useDashboard();
   const texts = useTexts();

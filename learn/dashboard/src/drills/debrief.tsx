@@ -7,7 +7,7 @@ import { minutesAndSeconds, useDrillTexts } from "./texts.ts";
 
 type Finished = Extract<DrillView, { state: "finished" }>;
 
-/** What was broken, how to repair it, and what the learner did. */
+/** Shows what was broken, how to repair it, and what the learner did. */
 export function Debrief({ drill }: { drill: Finished }) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();
@@ -114,7 +114,7 @@ function Cause({
   );
 }
 
-/** The learner's actions. Each shows the cluster as it was just before. */
+/** Renders the learner's actions. Each shows the cluster as it was just before. */
 function History({ drill: { startedMs, debrief } }: { drill: Finished }) {
   const { selectedTime } = useDashboard();
   const strings = useDrillTexts();

@@ -11,7 +11,7 @@ const TICK_MS = 500;
 /** The remaining time below which an exam's clock turns red. */
 const HURRY_MS = 5 * 60_000;
 
-/** A drill's time and points, and its current stage. */
+/** Renders a drill's time and points, and its current stage. */
 export function Drill({
   drill,
   state,
@@ -65,7 +65,7 @@ export function Drill({
   );
 }
 
-/** The time spent on a drill, or left in an exam, by the cluster's clock. */
+/** Renders the time spent on a drill, or left in an exam, by the cluster's clock. */
 function Timer({
   drill: { state, elapsedMs, exam },
   receivedMs,

@@ -8,7 +8,7 @@ import { LinkStart } from "./link-start.tsx";
 import { StartForm } from "./start-form.tsx";
 import { useDrillTexts } from "./texts.ts";
 
-/** The form that starts a drill, or the drill in progress. */
+/** Renders the form that starts a drill, or the drill in progress. */
 export function Drills() {
   const { drills } = useDashboard();
   const { locale, details } = useTexts();
@@ -47,7 +47,7 @@ function NoDrill({ state }: { state: DrillsState }) {
   return drills.isPending.value && link ? null : <StartForm state={state} />;
 }
 
-/** Why a command failed. */
+/** Shows why a command failed. */
 function Problem({ message, retry }: DrillProblem) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();

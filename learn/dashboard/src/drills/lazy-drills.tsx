@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { useTexts } from "../state/context.ts";
 
-/** The drills panel. Its code and texts are loaded when it is first opened. */
+/** Renders the drills panel. Its code and texts are loaded when it is first opened. */
 export function LazyDrills() {
   const { page, details } = useTexts();
   const [loaded, setLoaded] = useState<{ Drills: FunctionComponent } | Error>();

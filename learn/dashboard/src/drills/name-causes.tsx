@@ -3,7 +3,7 @@ import { Sentence } from "../labs/text.tsx";
 import { useDashboard } from "../state/context.ts";
 import { useDrillTexts } from "./texts.ts";
 
-/** The form in which the learner picks the causes from a list, after the repair. */
+/** Renders the form in which the learner picks the causes from a list, after the repair. */
 export function NameCauses({ choices }: { choices: readonly string[] }) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();

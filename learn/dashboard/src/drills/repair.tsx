@@ -6,7 +6,7 @@ import { useDashboard } from "../state/context.ts";
 import { CopyLink } from "./copy-link.tsx";
 import { useDrillTexts } from "./texts.ts";
 
-/** The ticket of a broken cluster, with the hints and the last check. */
+/** Renders the ticket of a broken cluster, with the hints and the last check. */
 export function Repair({ drill, isChecking }: { drill: DrillView; isChecking: boolean }) {
   const strings = useDrillTexts();
   const { ticket, application, hints, lastCheck } = drill;
@@ -77,8 +77,8 @@ function CheckResult({ checks }: { checks: readonly CheckRow[] }) {
 }
 
 /**
- * The drill's buttons, which stay at the bottom of the panel. Those that discard work ask for
- * confirmation.
+ * Renders the drill's buttons, which stay at the bottom of the panel. Those that discard work ask
+ * for confirmation.
  */
 function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean }) {
   const { drills } = useDashboard();

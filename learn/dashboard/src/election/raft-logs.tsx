@@ -6,8 +6,8 @@ const COLUMNS = 8;
 const NEW_ENTRIES = 3;
 
 /**
- * The tails of the members' logs, aligned by index. Each cell is an entry and shows its term, as in
- * the Raft paper's figures.
+ * Renders the tails of the members' logs, aligned by index. Each cell is an entry and shows its
+ * term, as in the Raft paper's figures.
  */
 export function RaftLogs({
   steps,

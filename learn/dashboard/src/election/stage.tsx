@@ -25,7 +25,8 @@ function computePosition(index: number, count: number): Point {
 }
 
 /**
- * One step of an election: the members with their election timers, and the messages between them.
+ * Renders one step of an election: the members with their election timers, and the messages between
+ * them.
  */
 export function Stage({
   step,

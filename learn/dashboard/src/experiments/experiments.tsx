@@ -7,7 +7,7 @@ import { Run } from "./run.tsx";
 
 const POLL_INTERVAL_MS = 1000;
 
-/** The available experiments, the latest run, and past reports. */
+/** Renders the available experiments, the latest run, and past reports. */
 export function Experiments() {
   const dashboard = useDashboard();
   const texts = useTexts();

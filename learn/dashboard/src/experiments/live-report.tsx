@@ -2,8 +2,8 @@ import type { ExperimentView } from "@flotilla/recording";
 import { useEffect, useRef } from "preact/hooks";
 
 /**
- * The timeline and the findings, as the experiment itself has drawn them for its report. A shadow
- * root keeps the two style sheets apart. The experiment escapes all text, and the
+ * Renders the timeline and the findings, as the experiment itself has drawn them for its report. A
+ * shadow root keeps the two style sheets apart. The experiment escapes all text, and the
  * Content-Security-Policy would block any script.
  */
 export function LiveReport({ view: { style, html } }: { view: ExperimentView }) {

@@ -5,7 +5,7 @@ import { LiveReport } from "./live-report.tsx";
 import { parseOutcome } from "./outcome.ts";
 import { ReportLink, Verdict } from "./reports.tsx";
 
-/** The running or most recent experiment: its output so far, then its verdict. */
+/** Renders the running or most recent experiment: its output so far, then its verdict. */
 export function Run({ run: { running, text, view } }: { run: ExperimentRun }) {
   const dashboard = useDashboard();
   const { experiments: strings, details } = useTexts();

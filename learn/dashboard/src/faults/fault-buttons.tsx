@@ -2,7 +2,10 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import type { Selected } from "../state/dashboard.ts";
 import { actionsFor, faultsOn } from "./actions.ts";
 
-/** Buttons that inject and remove faults. Hidden while viewing the past, and during a drill. */
+/**
+ * Renders the buttons that inject and remove faults. They are hidden while viewing the past, and
+ * during a drill.
+ */
 export function FaultButtons({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const { actions, details, locale } = useTexts();

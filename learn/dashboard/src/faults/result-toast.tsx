@@ -3,7 +3,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 
 const TOAST_DURATION_MS = 15_000;
 
-/** A toast with the result of the last action: the equivalent CLI command, or the error. */
+/** Renders a toast with the result of the last action: the equivalent CLI command, or the error. */
 export function ResultToast() {
   const dashboard = useDashboard();
   const { page: strings } = useTexts();

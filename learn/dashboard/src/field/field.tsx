@@ -12,7 +12,7 @@ const ZONE_GAP_PX = 12;
 const sumOfPods = (nodes: readonly NodeView[]): number =>
   nodes.reduce((sum, node) => sum + countPods(node), 0);
 
-/** The workers of a large cluster, grouped by zone. */
+/** Renders the workers of a large cluster, grouped by zone. */
 export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
   const texts = useTexts();
   const field = useRef<HTMLDivElement>(null);

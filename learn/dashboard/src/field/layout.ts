@@ -68,7 +68,7 @@ export function gridLayout(options: {
   );
 }
 
-/** The height of this many nodes, in pixels. */
+/** Returns the height of this many nodes, in pixels. */
 export const computeHeight = (layout: GridLayout, nodes: number): number =>
   Math.ceil(nodes / layout.columns) * (layout.heightPx + layout.gapPx);
 
@@ -84,7 +84,7 @@ export function nodeAt(layout: GridLayout, index: number): Point {
   };
 }
 
-/** A pod's position within its node's cell. */
+/** Returns a pod's position within its node's cell. */
 export function podAt(layout: GridLayout, index: number): Point {
   return {
     x: EDGE_PX + (index % layout.podColumns) * layout.podPx,

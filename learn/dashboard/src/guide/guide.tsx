@@ -4,7 +4,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { STEPS } from "./scenes.ts";
 import { type GuideState, useGuide } from "./use-guide.ts";
 
-/** A guided tour that shows why etcd needs a quorum. */
+/** Renders a guided tour that shows why etcd needs a quorum. */
 export function Guide() {
   const dashboard = useDashboard();
   const { guide: strings, page: pageStrings } = useTexts();
@@ -59,7 +59,7 @@ export function Guide() {
   );
 }
 
-/** The choices of the current step. */
+/** Renders the choices of the current step. */
 function Choices({ guide: { step, roles, played, isReady, begin } }: { guide: GuideState }) {
   const { steps } = useTexts().guide;
   return steps[step.name].choices(roles).map((label, choice) => (
@@ -75,7 +75,7 @@ function Choices({ guide: { step, roles, played, isReady, begin } }: { guide: Gu
   ));
 }
 
-/** Navigation after a step is complete. */
+/** Renders the navigation that follows a completed step. */
 function After({ guide: { at, goTo } }: { guide: GuideState }) {
   const dashboard = useDashboard();
   const { guide: strings } = useTexts();

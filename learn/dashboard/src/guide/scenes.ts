@@ -13,7 +13,7 @@ interface DesiredState {
 export interface Step {
   name: "write" | "one" | "two" | "cut" | "heal";
   scene(roles: Roles, names: readonly string[]): DesiredState;
-  /** Whether the cluster has reached the state that the step demonstrates. */
+  /** Returns whether the cluster has reached the state that the step demonstrates. */
   isShown(fleet: Fleet, before: Roles): boolean;
 }
 

@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** The playground's navigation links. */
+/** Renders the playground's navigation links. */
 export function PlaygroundLinks() {
   const dashboard = useDashboard();
   const { playground, guide } = useTexts();

@@ -18,8 +18,8 @@ const FRESH_MS = 5 * 60_000;
 const CLOCK_ERROR_MS = 60_000;
 
 /**
- * The state of what the user is working on in one sentence, and the last incident. That is the
- * application of a drill, lab or check, and otherwise etcd.
+ * Renders one sentence on the state of what the user is working on, and the last incident. The
+ * sentence is about the application of a drill, lab or check, and otherwise etcd.
  */
 export function Headline() {
   const dashboard = useDashboard();
@@ -92,8 +92,8 @@ export function Headline() {
 }
 
 /**
- * The page's one primary action, which opens the election that it causes. While there is no leader
- * to kill, it stays in place and keeps the focus.
+ * Renders the page's one primary action, which opens the election that it causes. While there is no
+ * leader to kill, it stays in place and keeps the focus.
  */
 function MainButton({ leader }: { leader: string | undefined }) {
   const dashboard = useDashboard();

@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** What a starting cluster has done so far, and what it is waiting for. */
+/** Shows what a starting cluster has done so far, and what it is waiting for. */
 export function Startup() {
   const { leader, controlPlanes, workers } = useDashboard().fleet.value;
   const { startup } = useTexts().now;

@@ -6,7 +6,10 @@ const nodes = (prefix: string, role: "control-plane" | "worker", octet: number):
     { role, address: `172.30.0.${octet + at}`, state: "running" },
   ]);
 
-/** The nodes of a new cluster, shown immediately while the worker's bundle is still loading. */
+/**
+ * Returns a frame with the nodes of a new cluster, which is shown immediately while the worker's
+ * bundle is still loading.
+ */
 export const firstFrame = (at: number): Frame => ({
   at,
   full: true,

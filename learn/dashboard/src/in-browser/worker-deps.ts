@@ -7,7 +7,7 @@ type Channel = Pick<Worker, "postMessage" | "onmessage">;
 
 export interface WorkerOptions {
   worker: Channel;
-  /** Monotonic real time. */
+  /** Returns the monotonic real time. */
   realMs(): number;
   /** The Unix time to use until the worker reports its own. */
   now: number;

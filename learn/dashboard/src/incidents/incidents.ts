@@ -40,8 +40,8 @@ const SAME_CAUSE_MS = 3000;
 
 const getNodeName = (key: Key) => key.split("/")[1]!;
 /**
- * Whether an action on `target` affects the process: directly, through its node, or through its
- * etcd member.
+ * Returns whether an action on `target` affects the process: directly, through its node, or through
+ * its etcd member.
  */
 const covers = (target: Key, process: Key) =>
   target === process ||

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
-/** The learner's current step. */
+/** Renders the learner's current step. */
 export function CurrentStep({
   step,
   number,
@@ -85,7 +85,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
   );
 }
 
-/** A button for each choice. A click answers the question. */
+/** Renders a button for each choice. A click answers the question. */
 function MultipleChoice({ question }: { question: QuestionView }) {
   const dashboard = useDashboard();
   const { name, text, choices, answer, isWrong } = question;

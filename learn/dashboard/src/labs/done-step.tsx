@@ -2,7 +2,7 @@ import type { StepView } from "@flotilla/exercises/labs/view.ts";
 import { useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
-/** A completed step: each prediction next to the actual result, and the explanation. */
+/** Renders a completed step: each prediction next to the actual result, and the explanation. */
 export function DoneStep({
   step: { title, text, result },
   isOpen,

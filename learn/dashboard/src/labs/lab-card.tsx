@@ -3,7 +3,7 @@ import { useTexts } from "../state/context.ts";
 import { Sentence } from "./text.tsx";
 
 /**
- * A lab's title, what it teaches, its level and duration, and the learner's progress.
+ * Renders a lab's title, what it teaches, its level and duration, and the learner's progress.
  * @param obstacle why it can't run here
  */
 export function LabCard({ lab, obstacle }: { lab: LabRow; obstacle?: string }) {
@@ -26,7 +26,7 @@ export function LabCard({ lab, obstacle }: { lab: LabRow; obstacle?: string }) {
   );
 }
 
-/** The lab that the learner should do next. */
+/** Renders the lab that the learner should do next. */
 export function NextLab({ lab, onStart }: { lab: LabRow; onStart: () => void }) {
   const { labs: strings } = useTexts();
   return (

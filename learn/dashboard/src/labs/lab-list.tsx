@@ -5,7 +5,7 @@ import { LabCard, NextLab } from "./lab-card.tsx";
 import { StudentResults } from "./student-results.tsx";
 import { useCatalog } from "./use-catalog.ts";
 
-/** The catalog: the suggested lab, and all labs by topic. */
+/** Renders the catalog: the suggested lab, and all labs by topic. */
 export function LabList({ classroom: { labs, student } }: { classroom: Classroom }) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();

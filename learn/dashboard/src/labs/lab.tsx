@@ -8,7 +8,7 @@ import { NextLab } from "./lab-card.tsx";
 import { Text } from "./text.tsx";
 import { useCatalog } from "./use-catalog.ts";
 
-/** The lab in progress: completed steps and the current one. */
+/** Renders the lab in progress: completed steps and the current one. */
 export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();

@@ -5,7 +5,7 @@ import { Lab } from "./lab.tsx";
 import { LabList } from "./lab-list.tsx";
 import { Sentence } from "./text.tsx";
 
-/** The list of labs, or the lab in progress. */
+/** Renders the list of labs, or the lab in progress. */
 export function Labs() {
   const dashboard = useDashboard();
   const texts = useTexts();

@@ -9,7 +9,7 @@ interface StudentResultsProps {
   send(command: { action: "student"; name: string } | { action: "results" }): void;
 }
 
-/** The learner's name, and the button that saves the results of their labs and drills. */
+/** Renders the learner's name, and the button that saves the results of their labs and drills. */
 export function StudentResults({ student, hint, resultsHint, send }: StudentResultsProps) {
   const { labs: strings } = useTexts();
 

@@ -13,7 +13,7 @@ const KEYS: Record<"vertical" | "horizontal", Record<string, number>> = {
 };
 
 /**
- * The edge of its parent pane, which resizes the pane by dragging or with the arrow keys
+ * Renders the edge of its parent pane, which resizes the pane by dragging or with the arrow keys
  * (WAI-ARIA's window splitter pattern). A double click or Enter restores the default size.
  */
 export function Splitter({ pane, label }: { pane: Pane; label: string }) {

@@ -9,7 +9,7 @@ const POLL_INTERVAL_MS = 1000;
 /** Debounces log requests while the timeline is dragged. */
 const DEBOUNCE_MS = 150;
 
-/** One of the side-by-side logs. */
+/** Renders one of the side-by-side logs. */
 export function Log({ of, color, remove }: { of: Key; color: number; remove(): void }) {
   const dashboard = useDashboard();
   const texts = useTexts();

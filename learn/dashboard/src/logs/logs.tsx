@@ -10,7 +10,7 @@ import { Log } from "./log.tsx";
  */
 const MAX_PODS = 200;
 
-/** Several logs side by side, each up to the displayed time. */
+/** Renders several logs side by side, each up to the displayed time. */
 export function Logs() {
   const dashboard = useDashboard();
   const texts = useTexts();

@@ -1,8 +1,8 @@
 import { useRef } from "preact/hooks";
 
 /**
- * The flag above the etcd leader. It is lowered while there is no leader, and moves to the next
- * one.
+ * Renders the flag above the etcd leader. It is lowered while there is no leader, and moves to the
+ * next one.
  */
 export function Flag({ x }: { x: number | undefined }) {
   const last = useRef(0);

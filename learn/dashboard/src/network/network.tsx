@@ -8,9 +8,9 @@ import { Flag } from "./flag.tsx";
 import { useMessages } from "./messages.ts";
 
 /**
- * The network above the columns: links between nodes, the etcd leader's flag, and Raft traffic. The
- * links are buttons. Everything else duplicates information shown elsewhere, so it is hidden from
- * screen readers.
+ * Renders the network above the columns: links between nodes, the etcd leader's flag, and Raft
+ * traffic. The links are buttons. Everything else duplicates information shown elsewhere, so it is
+ * hidden from screen readers.
  */
 export function Network({
   columns,

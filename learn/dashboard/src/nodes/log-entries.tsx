@@ -7,8 +7,8 @@ const MOVE_MS = 260;
 const CELLS = 34;
 
 /**
- * The tail of a member's Raft log. All members show the same index range, so a lagging member has a
- * gap at its end. Written entries are outlined, and committed ones are filled.
+ * Renders the tail of a member's Raft log. All members show the same index range, so a lagging
+ * member has a gap at its end. Written entries are outlined, and committed ones are filled.
  */
 export function LogEntries({ member, end }: { member: MemberEntry; end: number }) {
   const strip = useRef<HTMLSpanElement>(null);

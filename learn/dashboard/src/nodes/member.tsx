@@ -4,7 +4,7 @@ import type { Fleet } from "../state/fleet.ts";
 import { formatInteger } from "../text/clock-time.ts";
 import { LogEntries } from "./log-entries.tsx";
 
-/** An etcd member, with its role and the tail of its Raft log. */
+/** Renders an etcd member, with its role and the tail of its Raft log. */
 export function Member({
   name,
   member,

@@ -6,7 +6,7 @@ import { Pods } from "./pods.tsx";
 import { Process } from "./process.tsx";
 import { Usage } from "./usage.tsx";
 
-/** One node: its etcd member, its processes and its pods. */
+/** Renders one node: its etcd member, its processes and its pods. */
 export function NodeColumn({
   node,
   fleet,

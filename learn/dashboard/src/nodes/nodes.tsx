@@ -17,7 +17,7 @@ const MAX_WAITING = 100;
 /** With more pods on one node, pods are unlabeled squares. */
 const MAX_NAMED_PODS = 12;
 
-/** The cluster: a column for each node, and the network links above them. */
+/** Renders the cluster: a column for each node, and the network links above them. */
 export function Nodes() {
   const fleet = useDashboard().fleet.value;
   const texts = useTexts();

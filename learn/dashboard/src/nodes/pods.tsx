@@ -2,7 +2,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { isPodSelected, type Pod, podState } from "../state/fleet.ts";
 import { podStatus, splitKey } from "../text/names.ts";
 
-/** A node's pods. `small` pods are squares whose names appear only as tooltips. */
+/** Renders a node's pods. `small` pods are squares whose names appear only as tooltips. */
 export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) {
   const dashboard = useDashboard();
   const texts = useTexts();
@@ -41,7 +41,7 @@ export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) 
   );
 }
 
-/** The workload's name and the pod's suffix. The template hash between them is omitted. */
+/** Renders the workload's name and the pod's suffix. The template hash between them is omitted. */
 function PodName({ name, owner }: { name: string; owner: string | undefined }) {
   const workload = owner?.split("/").at(-1);
   if (!workload || !name.startsWith(`${workload}-`)) return <b>{name}</b>;

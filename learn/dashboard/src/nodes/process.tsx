@@ -2,7 +2,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { type NodeView, processState } from "../state/fleet.ts";
 import { componentName } from "../text/names.ts";
 
-/** A component's process, with a button that kills it. */
+/** Renders a component's process, with a button that kills it. */
 export function Process({
   node,
   process,

@@ -3,8 +3,8 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { byteSize } from "../text/clock-time.ts";
 
 /**
- * A node's CPU and memory usage, as `kubectl top node` prints it. The bars show the share of what
- * is allocatable.
+ * Renders a node's CPU and memory usage, as `kubectl top node` prints it. The bars show the share
+ * of what is allocatable.
  */
 export function Usage({ entry }: { entry: NodeEntry }) {
   const { deps } = useDashboard();

@@ -4,7 +4,7 @@ import { Why } from "../why/why.tsx";
 import { ProblemText } from "./problem.tsx";
 import { YamlField } from "./yaml-field.tsx";
 
-/** The YAML editor for an existing object or for new ones. */
+/** Renders the YAML editor for an existing object or for new ones. */
 export function Editor({ edited }: { edited: Edited }) {
   const { editor: state } = useDashboard();
   const texts = useTexts();

@@ -54,7 +54,7 @@ function useObjects(type: string, namespace: string): Loaded {
   return loaded;
 }
 
-/** What `kubectl get` prints, for any kind. A click opens an object in the editor. */
+/** Lists objects as `kubectl get` does, for any kind. A click opens an object in the editor. */
 export function ObjectList() {
   const dashboard = useDashboard();
   const { editor } = useTexts();

@@ -3,7 +3,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { Editor } from "./editor.tsx";
 import { ObjectList } from "./object-list.tsx";
 
-/** The object list or editor. Only available in the live view. */
+/** Renders the object list or the editor. Both are only available in the live view. */
 export function Objects() {
   const dashboard = useDashboard();
   const texts = useTexts();

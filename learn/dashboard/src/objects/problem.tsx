@@ -1,7 +1,7 @@
 import type { Problem } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** An API server error with the fields that it names, and a merge button on a conflict. */
+/** Renders an API server error with the fields that it names, and a merge button on a conflict. */
 export function ProblemText({ problem: { message, causes = [], merged } }: { problem: Problem }) {
   const { editor: state } = useDashboard();
   const { editor } = useTexts();

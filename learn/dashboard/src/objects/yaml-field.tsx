@@ -4,8 +4,8 @@ import type { Draft } from "../state/editor.ts";
 import { getPosition, indentationAfter } from "./lines.ts";
 
 /**
- * The text of an object. It is a plain text field, so that keyboards and screen readers work with
- * it as with any other.
+ * Renders the text of an object. It is a plain text field, so that keyboards and screen readers
+ * work with it as with any other.
  */
 export function YamlField({
   label,

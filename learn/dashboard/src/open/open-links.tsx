@@ -5,7 +5,7 @@ import { getUrls, servedIn } from "./addresses.ts";
 /** The maximum number of links in the overview. The others are in the list of objects. */
 const LIMIT = 8;
 
-/** Links that open a Service or an Ingress. Only in the live view. */
+/** Renders the links that open a Service or an Ingress. They only appear in the live view. */
 export function OpenLinks({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { open } = useTexts();
@@ -22,7 +22,7 @@ export function OpenLinks({ of }: { of: Key }) {
   );
 }
 
-/** A short link beside the name of an object. */
+/** Renders a short link beside the name of an object. */
 export function OpenLink({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { open } = useTexts();
@@ -30,7 +30,7 @@ export function OpenLink({ of }: { of: Key }) {
   return url ? <Link url={url} text={open.short} /> : null;
 }
 
-/** All user Services and Ingresses that a browser can open. */
+/** Renders all user Services and Ingresses that a browser can open. */
 export function Served() {
   const dashboard = useDashboard();
   const { open } = useTexts();

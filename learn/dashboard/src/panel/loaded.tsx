@@ -12,7 +12,7 @@ interface LoadedProps<T> {
   children?: ComponentChildren;
 }
 
-/** A collapsible section that is loaded when expanded. */
+/** Renders a collapsible section that is loaded when expanded. */
 export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
   const { details } = useTexts();
   const [open, setOpen] = useState(false);

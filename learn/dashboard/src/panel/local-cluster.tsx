@@ -16,7 +16,7 @@ export function LocalClusterRequired({ of }: { of: "experiments" }) {
   );
 }
 
-/** The command that starts a local cluster, with the reason why it is needed. */
+/** Renders the command that starts a local cluster, with the reason why it is needed. */
 export function StartLocalCluster({ about }: { about: string }) {
   const { deps } = useDashboard();
   const { page } = useTexts();

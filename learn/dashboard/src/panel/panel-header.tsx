@@ -2,8 +2,8 @@ import { useEffect, useRef } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 
 /**
- * The side panel's title. It takes focus whenever it changes, so that keyboard navigation continues
- * there and phones scroll to it. Closing the panel restores the previous focus.
+ * Renders the side panel's title. It takes focus whenever it changes, so that keyboard navigation
+ * continues there and phones scroll to it. Closing the panel restores the previous focus.
  */
 export function PanelHeader({
   title,

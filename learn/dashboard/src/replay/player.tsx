@@ -58,7 +58,7 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
 }
 
 /**
- * The controls of a replay, and the sentence that explains the current step.
+ * Renders the controls of a replay, and the sentence that explains the current step.
  * @param elapsedMs the real time since the first step
  */
 export function Player({ playback, elapsedMs }: { playback: Playback; elapsedMs: number }) {

@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** The question from the scenario link that opened this cluster. */
+/** Renders the question from the scenario link that opened this cluster. */
 export function Question() {
   const { scenario } = useDashboard().deps;
   const { playground } = useTexts();

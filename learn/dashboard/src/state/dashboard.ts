@@ -204,8 +204,8 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
 }
 
 /**
- * When a drill begins, however it was started, the dashboard leaves the past and opens the drill's
- * panel and a terminal.
+ * Switches to the live view and opens the drill's panel and a terminal whenever a drill begins,
+ * however it was started.
  */
 function showDrills(dashboard: Dashboard): void {
   const { deps, isLocked, panel, selected, terminals, view } = dashboard;

@@ -153,8 +153,8 @@ export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
 }
 
 /**
- * Whether elections can be replayed. Upstream etcd records no trace, and the trace of members on
- * other hosts isn't collected.
+ * Returns whether elections can be replayed. Upstream etcd records no trace, and the trace of
+ * members on other hosts isn't collected.
  */
 export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean =>
   controlPlanes.some(({ member }) => member?.hasTrace);
@@ -167,7 +167,7 @@ function findLeader(members: readonly (MemberEntry & { name: string })[]): strin
   return members.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.name;
 }
 
-/** The nodes that a fault affects as a whole. A process fault is shown on that process. */
+/** Returns the nodes that a fault affects as a whole. A process fault is shown on that process. */
 function affectedNodes(entry: Entry): Set<string> {
   const { targets, flows = [] } = entry as EntryTypes["fault"];
   const names = targets
@@ -176,7 +176,9 @@ function affectedNodes(entry: Entry): Set<string> {
   return new Set([...names, ...flows.flatMap(({ from, to }) => [from, to])]);
 }
 
-/** The state to show for a node. Until the cluster has started, not being ready is normal. */
+/**
+ * Returns the state to show for a node. Until the cluster has started, not being ready is normal.
+ */
 export function nodeState({ entry }: NodeView, { isStarting }: Fleet): string {
   if (entry.state !== "running") return entry.state;
   if (isStarting && !entry.ready) return "starting";
@@ -185,8 +187,8 @@ export function nodeState({ entry }: NodeView, { isStarting }: Fleet): string {
 }
 
 /**
- * The state to show for a process. One that has never run on a running node has not failed: it is
- * about to start.
+ * Returns the state to show for a process. One that has never run on a running node has not failed:
+ * it is about to start.
  */
 export function processState(
   { state, startedAt, restarts }: ProcessEntry,
@@ -201,7 +203,7 @@ export const podState = ({ entry }: Pod): PodHealth => podHealth(entry);
 
 export const countUnlisted = (unlisted: UnlistedEntry = {}): number =>
   Object.values(unlisted).reduce((sum, count) => sum + count, 0);
-/** The number of a node's pods, listed or not. */
+/** Returns the number of a node's pods, listed or not. */
 export const countPods = ({ pods, unlisted }: NodeView): number =>
   pods.length + countUnlisted(unlisted);
 
@@ -209,6 +211,6 @@ export const isHollow = ({ entry }: NodeView): boolean => entry.pool !== undefin
 export const isHealthy = ({ entry }: NodeView): boolean =>
   entry.state === "running" && entry.ready !== false;
 
-/** Whether the pod or its workload is selected. */
+/** Returns whether the pod or its workload is selected. */
 export const isPodSelected = ({ key, entry }: Pod, selected: string | undefined): boolean =>
   selected !== undefined && (selected === key || selected === entry.owner);

@@ -13,7 +13,7 @@ export interface Past {
   start: ReadonlySignal<number>;
   thinned: ReadonlySignal<boolean>;
   /**
-   * Called when a connection starts. Events missed while disconnected must be loaded from the
+   * Notes that a connection has started. Events missed while disconnected must be loaded from the
    * history.
    */
   connected(at: number): void;

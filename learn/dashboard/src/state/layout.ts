@@ -21,7 +21,7 @@ export const PANES = {
 export type Pane = keyof typeof PANES;
 
 export interface Layout {
-  /** A pane's size in percent. Reading it subscribes to changes. */
+  /** Returns a pane's size in percent. Reading it subscribes to changes. */
   getSize(pane: Pane): number;
   /** Sets a pane's size, within its limits. */
   resize(pane: Pane, percent: number): void;

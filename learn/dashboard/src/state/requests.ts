@@ -47,7 +47,10 @@ export interface Requests {
   trace(request: string): Promise<Trace>;
   /** Returns the end of a process's or pod's log, or undefined if the server has none. */
   logs(key: Key): Promise<string | undefined>;
-  /** The last lines of a log at a given time, or its current ones. Empty if there are none. */
+  /**
+   * Returns the last lines of a log at a given time, or its current ones. The list is empty if
+   * there are none.
+   */
   lines(key: Key, until?: number): Promise<LogLine[]>;
   kinds(): Promise<ObjectKind[]>;
   /** Lists the objects of a type in one namespace, or by default in all. */
@@ -63,7 +66,7 @@ export interface Requests {
   /** Creates or updates the objects in one or more YAML documents. */
   apply(text: string): Promise<ActionReply>;
   experiments(): Promise<ExperimentFile[]>;
-  /** The newest experiment. */
+  /** Returns the newest experiment. */
   experiment(): Promise<ExperimentRun>;
   startExperiment(request: ExperimentRequest): Promise<ActionReply>;
   stopExperiment(): Promise<ActionReply>;

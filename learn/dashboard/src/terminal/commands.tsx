@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** Commands, with a button that writes them into a terminal. */
+/** Renders commands, with a button that writes them into a terminal. */
 export function Commands({ text }: { text: string }) {
   const dashboard = useDashboard();
   const { terminal } = useTexts();

@@ -3,7 +3,7 @@ import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Screen } from "../state/deps.ts";
 import type { TerminalTarget } from "../state/terminals.ts";
 
-/** One terminal. */
+/** Renders one terminal. */
 export function Shell({ target, visible }: { target: TerminalTarget; visible: boolean }) {
   const dashboard = useDashboard();
   const texts = useTexts();

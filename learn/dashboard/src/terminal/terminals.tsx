@@ -28,7 +28,7 @@ function formatTitle(
   return number === 0 ? target : `${target} ${number + 1}`;
 }
 
-/** The open terminals, one of which is visible. The others keep running. */
+/** Renders the open terminals, one of which is visible. The others keep running. */
 export function Terminals() {
   const dashboard = useDashboard();
   const texts = useTexts();

@@ -17,8 +17,8 @@ interface Failover {
 }
 
 /**
- * The traces of an election that the first candidate wins, in the form in which real members record
- * them.
+ * Returns the traces of an election that the first candidate wins, in the form in which real
+ * members record them.
  */
 export function fakeElection({
   at,

@@ -22,7 +22,7 @@ import { FakeExperiments } from "./fake-experiments.ts";
 import { FakeLabs } from "./fake-labs.ts";
 import { FakeObjects } from "./fake-objects.ts";
 
-/** The output of `flotilla why` for a pod whose image doesn't exist. */
+/** Returns the output of `flotilla why` for a pod whose image doesn't exist. */
 const explain = (name: string): Explanation[] => [
   {
     object: `pod/${name || "web-1"}`,
@@ -341,7 +341,10 @@ function sendFile(dir: string, path: string, response: ServerResponse): void {
   response.end(readFileSync(`${file}.br`));
 }
 
-/** A real shell, but without a terminal device, so that it only echoes what the browser sends. */
+/**
+ * Simulates a shell with a real process that has no terminal device, and only echoes what the
+ * browser sends.
+ */
 function runShell(client: WebSocket): void {
   const shell = spawn("cat", { stdio: "pipe" });
   // 24-bit colors become inline style attributes, which a strict Content-Security-Policy blocks.

@@ -12,7 +12,7 @@ export const splitKey = (key: string): string[] => key.split("/").slice(1);
 export const componentName = (component: string, texts: Texts): string =>
   texts.parts[component] ?? component;
 
-/** The display name at the start of a sentence: "cp1", "The scheduler on cp2", "web-1". */
+/** Returns the display name for the start of a sentence: "cp1", "The scheduler on cp2", "web-1". */
 export function getDisplayName(key: Key | string, texts: Texts): string {
   const [type] = key.split("/");
   const parts = splitKey(key);
@@ -35,7 +35,8 @@ export function getInnerName(key: Key | string, texts: Texts): string {
 }
 
 /**
- * A pod's status as kubectl prints it, except that "Running" would hide a failing readiness probe.
+ * Returns a pod's status as kubectl prints it, except that "Running" would hide a failing readiness
+ * probe.
  */
 export const podStatus = ({ status, ready }: PodEntry, texts: Texts): string =>
   status === "Running" && !ready ? texts.workloads.notReady : status;

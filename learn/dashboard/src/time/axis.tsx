@@ -57,7 +57,7 @@ function createTimeline(dashboard: Dashboard, spanMs: number, size: Size): Timel
   };
 }
 
-/** The timeline. Dragging it changes the displayed time. */
+/** Renders the timeline. Dragging it changes the displayed time. */
 export function Axis() {
   const dashboard = useDashboard();
   const texts = useTexts();
@@ -200,7 +200,7 @@ interface CanvasProps {
   zoom(factor: number): void;
 }
 
-/** The canvas and its pointer handlers. */
+/** Renders the canvas and its pointer handlers. */
 function Canvas({ canvas, timeline, zoom }: CanvasProps) {
   const { spanMs, widthPx, rowPx, view, marks, goTo } = timeline;
   const dashboard = useDashboard();
@@ -274,7 +274,7 @@ interface TipProps {
   text: string;
 }
 
-/** A tooltip, on the side with more space. */
+/** Renders a tooltip, on the side with more space. */
 function Tip({ x, y, widthPx, text }: TipProps) {
   const side = x > widthPx / 2 ? { right: `${widthPx - x + 10}px` } : { left: `${x + 10}px` };
   return (

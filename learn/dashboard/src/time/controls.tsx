@@ -13,11 +13,13 @@ interface ControlsProps {
   isExpanded: boolean;
   goTo(at: number): void;
   zoom(factor: number): void;
-  /** The times at both ends of the axis. */
+  /** Returns the times at both ends of the axis. */
   shown(): [number, number];
 }
 
-/** The timeline's buttons, which provide keyboard access to everything that dragging does. */
+/**
+ * Renders the timeline's buttons, which provide keyboard access to everything that dragging does.
+ */
 export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
   const dashboard = useDashboard();
   const { axis, playground, locale } = useTexts();

@@ -118,7 +118,7 @@ function chooseAppearance(event: ClusterEvent): Partial<Mark> {
   }
 }
 
-/** The row of a trace step. */
+/** Returns the timeline row of a trace step. */
 export const rowOfStep = ({ what }: TraceStep): TimelineRow =>
   what === "received" || what === "written"
     ? "requests"
@@ -127,8 +127,8 @@ export const rowOfStep = ({ what }: TraceStep): TimelineRow =>
       : "pods";
 
 /**
- * The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are
- * preferred, as they are drawn over others.
+ * Returns the mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks
+ * are preferred, as they are drawn over others.
  */
 export function markNear(
   marks: readonly Mark[],

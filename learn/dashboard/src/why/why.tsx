@@ -42,7 +42,7 @@ function EvidenceList({ of }: { of: Evidence }) {
   );
 }
 
-/** The field managers, collapsed because the lists are long and rarely needed. */
+/** Renders the field managers, collapsed because the lists are long and rarely needed. */
 function Owners({ of }: { of: Evidence }) {
   const { why } = useTexts();
   if (of.length === 0) return null;

@@ -11,7 +11,7 @@ export interface EditorProps {
   onClose(text: string | undefined): void;
 }
 
-/** The window of `vi` and `kubectl edit`. */
+/** Renders the window of `vi` and `kubectl edit`. */
 export function EditorWindow({ path, text, loadEditor, onClose }: EditorProps) {
   const texts = windowTexts();
   const parent = useRef<HTMLDivElement>(null);

@@ -12,7 +12,7 @@ interface WindowProps {
 /** This much of a window always stays on the screen. */
 const VISIBLE_PX = 80;
 
-/** A floating window that can be dragged by its title bar. */
+/** Renders a floating window that can be dragged by its title bar. */
 export function Window({ kind, label, bar, status, children }: WindowProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const grip = useRef<{ x: number; y: number } | undefined>(undefined);

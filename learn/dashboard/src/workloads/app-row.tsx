@@ -37,7 +37,7 @@ interface AppProps {
   follow: (() => void) | undefined;
 }
 
-/** One line about an app, which expands to its objects. */
+/** Renders one line about an app, which expands to its objects. */
 export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boolean }) {
   // A row must not close while it is being read, just because another app has appeared.
   const [isOpen] = useState(startsOpen);
@@ -89,7 +89,7 @@ export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boo
 }
 
 /**
- * An app's objects, from left to right: the workload, its ReplicaSets, their pods, and the
+ * Renders an app's objects, from left to right: the workload, its ReplicaSets, their pods, and the
  * Services.
  */
 function AppTree({ app, follow }: AppProps) {

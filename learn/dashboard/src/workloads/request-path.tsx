@@ -50,7 +50,7 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
   );
 }
 
-/** A sequence diagram, with a column for each component and a row for each step. */
+/** Renders a sequence diagram, with a column for each component and a row for each step. */
 function Lanes({ request, steps }: { request: RequestServed; steps: readonly PathStep[] }) {
   const texts = useTexts();
   const playback = usePlayback(

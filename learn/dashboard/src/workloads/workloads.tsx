@@ -12,7 +12,7 @@ const MAX_OPEN = 2;
 const EXAMPLE =
   "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";
 
-/** Each workload with its pods, the Services that send them traffic, and what they call. */
+/** Renders each workload with its pods, the Services that send them traffic, and what they call. */
 export function Workloads() {
   const dashboard = useDashboard();
   const { workloads: strings, editor } = useTexts();

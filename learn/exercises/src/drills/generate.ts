@@ -63,8 +63,8 @@ const MAX_SEEDS_TRIED = 500;
 const getName = ({ name }: { name: string }): string => name;
 
 /**
- * Whether two causes can be in one drill. A broken control plane would keep a second cause in it
- * from being injected.
+ * Returns whether two causes can be in one drill. A broken control plane would keep a second cause
+ * in it from being injected.
  */
 export function areCompatible(a: Cause, b: Cause): boolean {
   if (a.layer === "control-plane" && b.layer === "control-plane") return false;

@@ -95,7 +95,7 @@ const isTrue = (object: KubeObject, type: string): boolean => {
   const { conditions = [] } = (object["status"] ?? {}) as { conditions?: Condition[] };
   return conditions.some((condition) => condition.type === type && condition.status === "True");
 };
-/** Whether an object is neither terminating nor a pod in a terminal phase. */
+/** Returns whether an object is neither terminating nor a pod in a terminal phase. */
 const isAlive = ({ metadata, status }: KubeObject): boolean =>
   !metadata.deletionTimestamp &&
   !["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");

@@ -35,7 +35,7 @@ export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {
   return until.filter(({ question }) => !before.includes(question.name));
 }
 
-/** The run as it was before these steps had recorded anything. */
+/** Returns the run as it was before these steps had recorded anything. */
 function withoutFactsFrom(steps: readonly Step[], run: Run): Run {
   const later = new Set(steps.flatMap(({ record }) => record.map(({ name }) => name)));
   const keep = <T>(facts: Record<string, T>) =>

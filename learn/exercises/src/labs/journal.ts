@@ -37,7 +37,9 @@ export interface Run {
   endedMs: number;
 }
 
-/** How long the learner has taken until the last finished step, in minutes with one decimal. */
+/**
+ * Returns how long the learner has taken until the last finished step, in minutes with one decimal.
+ */
 export const getMinutes = ({ startedMs, endedMs }: Run): number =>
   Math.round((endedMs - startedMs) / 6000) / 10;
 

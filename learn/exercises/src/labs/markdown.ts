@@ -74,8 +74,8 @@ function toInline(generic: Token): Inline[] {
 }
 
 /**
- * Whether a link is an explicit http(s) link. No others are allowed, so that a third-party lab
- * can't inject a script.
+ * Returns whether a link is an explicit http(s) link. No others are allowed, so that a third-party
+ * lab can't inject a script.
  */
 const isWebLink = ({ raw, href }: Tokens.Link): boolean =>
   raw.startsWith("[") && /^https?:\/\//.test(href);

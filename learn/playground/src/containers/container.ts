@@ -140,7 +140,7 @@ export class Container {
     );
   }
 
-  /** CPU usage in cores. */
+  /** Returns the container's CPU usage in cores. */
   get cores(): number {
     return [...this.system.processes.values()].reduce(
       (sum, process) => sum + (this.cpuUsage.get(process) ?? 0),

@@ -89,7 +89,7 @@ export class ContainerLog implements LogSource {
     for (const listener of this.listeners) listener.ended();
   }
 
-  /** The contents of the current log file. */
+  /** Returns the contents of the current log file. */
   get text(): string {
     return this.file.text;
   }

@@ -162,7 +162,7 @@ export class Playground implements AnyCluster {
   }
 
   /**
-   * Whether a node's API server is running and has etcd quorum. Like a real cluster's load
+   * Returns whether a node's API server is running and has etcd quorum. Like a real cluster's load
    * balancer, the playground only routes users to such servers.
    */
   private isUsable(node: string): boolean {

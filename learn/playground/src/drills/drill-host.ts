@@ -33,7 +33,9 @@ export class DrillHost {
       );
   }
 
-  /** Whether a command is in progress. Between two drills, there is briefly no active one. */
+  /**
+   * Returns whether a command is in progress. Between two drills, there is briefly no active one.
+   */
   get isBusy(): boolean {
     return this.classroom.mutex.pending > 0;
   }

@@ -48,7 +48,7 @@ export class BrowserArchive implements Archive {
     return new BrowserArchive(await storage.readAll(), storage, key);
   }
 
-  /** Whether the learner has entered a name. */
+  /** Returns whether the learner has entered a name. */
   get hasStudent(): boolean {
     return this.texts.has(STUDENT);
   }

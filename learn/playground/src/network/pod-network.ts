@@ -52,7 +52,7 @@ export interface ServiceRoutes {
    * address isn't a Service's.
    */
   findEndpoint(client: PodEndpoint, address: string, port: number): string | "none" | undefined;
-  /** Whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
+  /** Returns whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
   allows(client: PodEndpoint, endpoint: string): boolean;
 }
 

@@ -191,7 +191,7 @@ export class BrowserCluster {
     return this.nodes.find(({ facts }) => facts.name === name);
   }
 
-  /** Whether a control plane node can reach a quorum of etcd members. */
+  /** Returns whether a control plane node can reach a quorum of etcd members. */
   hasQuorum(name: string): boolean {
     const local = this.members.get(name)?.url;
     if (local === undefined) return false;

@@ -32,7 +32,10 @@ export const FOREVER_SECONDS = 3600;
 const TIME = "(\\d+) ?s";
 const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$`);
 
-/** Whether the playground can inject a fault, which doesn't depend on its targets or amounts. */
+/**
+ * Returns whether the playground can inject a fault, which doesn't depend on its targets or
+ * amounts.
+ */
 function isSimulated(name: FaultSpec["action"]): boolean {
   const { targets, encode } = getCommand(name);
   const kind = encode({ targets: [...targets], delayMs: 1, lossPercent: 1 });

@@ -33,7 +33,7 @@ const until = (type: string, shows: RegExp, more: Partial<Step> = {}): Step => (
   mode: "repeat",
   ...more,
 });
-/** A command that the playground answers with a hint. */
+/** Returns a tutorial step for a command that the playground answers with a hint. */
 const hinted = (type: string, hint: RegExp): Step => ({
   type,
   shows: new RegExp(`^hint: .*${hint.source}`, "m"),

@@ -36,7 +36,7 @@ export class Typist {
     openTerminal(playground, desktop, socket, new URLSearchParams({ columns: "1000" }));
   }
 
-  /** Whether the shell waits for a command. */
+  /** Returns whether the shell waits for a command. */
   get isAtPrompt(): boolean {
     return this.loadingPages === 0 && /(^|\n|\x1b\[H)\$ $/.test(this.text.slice(-10));
   }

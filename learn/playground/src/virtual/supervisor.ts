@@ -28,7 +28,7 @@ export class Supervisor {
     this.program = program;
   }
 
-  /** The running process, or undefined while there is none. */
+  /** Returns the running process, or undefined while there is none. */
   get running(): SimProcess | undefined {
     return this.process;
   }

@@ -112,7 +112,7 @@ class Parser {
     this.pendingHereDocuments = [];
   }
 
-  /** Whether the next token is exactly this word. */
+  /** Returns whether the next token is exactly this word. */
   private isAt(word: string): boolean {
     const { text, at } = this.reader;
     return text.startsWith(word, at) && !/[^\s;&|<>()]/.test(text[at + word.length] ?? " ");

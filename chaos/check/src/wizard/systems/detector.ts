@@ -17,8 +17,8 @@ export interface Asker {
 }
 
 /**
- * The labels with which charts and operators mark the primary, such as `spilo-role: master` and
- * `cnpg.io/instanceRole: primary`.
+ * Returns whether a label is one with which charts and operators mark the primary, such as
+ * `spilo-role: master` or `cnpg.io/instanceRole: primary`.
  */
 const isPrimaryLabel = ([key, value]: [string, string]): boolean =>
   /(role|component)$/i.test(key) && /^(master|primary)$/.test(value);

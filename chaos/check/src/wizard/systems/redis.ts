@@ -125,7 +125,7 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
   };
 }
 
-/** A shell command that succeeds in the primary. */
+/** Returns a shell command that succeeds in the primary. */
 function roleCommand({ imageName }: Server, port: number, password: Setting | undefined): string {
   const variable = password?.variable;
   const value = variable?.endsWith("_FILE") ? `$(cat "$${variable}")` : `$${variable}`;

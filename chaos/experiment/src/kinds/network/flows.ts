@@ -9,9 +9,9 @@ type PodPeer = Extract<Peer, { kind: "pod" }>;
 type ComponentPeer = Extract<Peer, { kind: "component" }>;
 
 /**
- * The flows between one source and its peers. A pod's packets are matched at its own network
- * interface. Packets between two components are matched on the link between their nodes, and never
- * if they share a node.
+ * Returns the flows between one source and its peers. A pod's packets are matched at its own
+ * network interface. Packets between two components are matched on the link between their nodes,
+ * and never if they share a node.
  * @param others undefined for all traffic
  */
 export function flowsBetween(
@@ -71,7 +71,7 @@ const listPorts = (peer: Peer): readonly number[] =>
 export const reverse = (direction: Direction): Direction =>
   ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
-/** The flows on a pod's interface to and from its peers. */
+/** Returns the flows on a pod's interface to and from its peers. */
 export function podFlows(
   { podRef }: PodPeer,
   other: Pick<PodFlow, "addresses" | "ports">,

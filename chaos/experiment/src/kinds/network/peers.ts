@@ -27,7 +27,10 @@ const PORTS: Record<string, number[]> = {
   "kube-controller-manager": [10257],
 };
 
-/** @throws NoTargetError if the pod has no network namespace of its own, or no IP address */
+/**
+ * Returns the network peer for a target: a component at its node's address, or a pod.
+ * @throws NoTargetError if the pod has no network namespace of its own, or no IP address
+ */
 export function getPeer({ pod, component }: PodTarget, { nodeStatuses }: FaultContext): Peer {
   const id = getPodId(pod);
   const { name = "" } = pod.metadata;

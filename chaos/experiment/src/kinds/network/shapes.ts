@@ -40,8 +40,8 @@ const twoSides = (membersMin: number, minority: Definition["minority"]): Definit
 });
 
 /**
- * How many members each one reaches in either direction of a ring: as few as make a majority
- * together with itself.
+ * Returns how many others each member of a ring reaches in either direction: as few as make a
+ * majority together with itself.
  */
 const reach = (count: number): number => Math.ceil(Math.floor(count / 2) / 2);
 

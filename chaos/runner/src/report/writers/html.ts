@@ -3,7 +3,7 @@ import { escapeXml as e } from "./escape.ts";
 import { PAGE_STYLE } from "./style.ts";
 import type { Fact } from "./text.ts";
 
-/** A self-contained, responsive page with light and dark themes. */
+/** Renders a self-contained, responsive page with light and dark themes. */
 export const page = (title: string, body: string): string => `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

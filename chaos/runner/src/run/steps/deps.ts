@@ -41,6 +41,8 @@ export interface StepDeps {
   owner: string;
 }
 
-/** Whether a step was stopped by its own or an ancestor's deadline, rather than by an abort. */
+/**
+ * Returns whether a step was stopped by its own or an ancestor's deadline, rather than by an abort.
+ */
 export const hasTimedOut = (signal: AbortSignal): boolean =>
   signal.reason === ("DeadlineExceed" satisfies EndReason);

@@ -227,7 +227,9 @@ const isRunning = async (cluster: Cluster, { component, node }: StaticPod): Prom
     (each) => each.component === component && each.node === node && each.state === "running",
   );
 
-/** Whether the API server on a pod's node is ready. It isn't without that node's etcd. */
+/**
+ * Returns whether the API server on a pod's node is ready, which requires that node's etcd member.
+ */
 const isServing = ({ layout, ca }: Cluster, { address }: StaticPod): Promise<boolean> =>
   readyzOnNode(layout.forwardSocket, address, ca).then(
     () => true,
@@ -235,8 +237,8 @@ const isServing = ({ layout, ca }: Cluster, { address }: StaticPod): Promise<boo
   );
 
 /**
- * Whether an etcd member's API server is down, and the API servers of all other members are up. If
- * another is down too, this member may be healthy, and needed for the quorum.
+ * Returns whether an etcd member's API server is down, and the API servers of all other members are
+ * up. If another is down too, this member may be healthy, and needed for the quorum.
  */
 async function isOnlyUnserving(
   cluster: Cluster,

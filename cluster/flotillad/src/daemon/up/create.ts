@@ -87,8 +87,8 @@ export async function createSpec(
 }
 
 /**
- * Describes the programs that a cluster file would run on the host. Upstream's binaries also run on
- * the host, where their versions and flags are checked.
+ * Describes the programs that a cluster file would run on the host. These are upstream's binaries
+ * from a directory, which run on the host when their versions and flags are checked.
  */
 function listPrograms({ file, patch }: ParsedRequest): string[] {
   const source = patch.upstream ? undefined : file?.upstream;
@@ -145,8 +145,8 @@ async function chooseDistribution(
 }
 
 /**
- * Whether the nodes can run upstream's kubelet. The addon that gives it a pod network only has
- * IPv4. If the nodes are containers, a power failure can only discard a volume's writes with
+ * Returns whether the nodes can run upstream's kubelet. The addon that gives it a pod network only
+ * has IPv4. If the nodes are containers, a power failure can only discard a volume's writes with
  * Flotilla's kubelet.
  */
 function canRunUpstreamKubelet(

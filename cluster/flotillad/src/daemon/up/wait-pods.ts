@@ -10,8 +10,8 @@ const MAX_NAMES = 5;
 const isReady = ({ status }: Pod): boolean => isConditionTrue(status?.conditions, "Ready");
 
 /**
- * Whether a pod has yet to become Ready. A pod whose containers may not restart has failed, and its
- * controller replaces it.
+ * Returns whether a pod has yet to become Ready. A pod whose containers may not restart has failed,
+ * and its controller replaces it.
  */
 const isPending = (pod: Pod): boolean =>
   !pod.metadata.deletionTimestamp &&

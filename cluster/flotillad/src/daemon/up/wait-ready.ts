@@ -218,8 +218,8 @@ async function waitForDns(wait: Wait, client: ApiClient): Promise<void> {
 }
 
 /**
- * Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to
- * install another one.
+ * Returns whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it
+ * to 0 to install another one.
  */
 async function hasDns(client: ApiClient): Promise<boolean> {
   const found = await client

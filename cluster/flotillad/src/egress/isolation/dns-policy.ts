@@ -105,9 +105,9 @@ async function resolveAllowed(
 }
 
 /**
- * Whether a name is short for one in the cluster, such as "db" or "db-0.db". A resolver sends it
- * here after its search path has failed, because the Service or pod doesn't exist at the moment.
- * Applications that cache addresses would never recover from a placeholder.
+ * Returns whether a name is short for one in the cluster, such as "db" or "db-0.db". A resolver
+ * sends it here after its search path has failed, because the Service or pod doesn't exist at the
+ * moment. Applications that cache addresses would never recover from a placeholder.
  */
 function isClusterName(name: string, services: readonly Service[]): boolean {
   const labels = name.split(".");

@@ -16,8 +16,8 @@ export const SUMMARY = "snapshot.json";
 export const MAX_PATH_BYTES = 3072;
 
 /**
- * Whether an extended attribute belongs to the file. Others belong to the host, such as SELinux
- * labels and overlayfs' redirects.
+ * Returns whether an extended attribute belongs to the file. Others belong to the host, such as
+ * SELinux labels and overlayfs' redirects.
  */
 export const isPortableXattr = (name: string): boolean =>
   /^(user\.(?!overlay\.)[^\0]+|security\.capability|system\.posix_acl_(access|default))$/.test(

@@ -9,7 +9,7 @@ export interface Scene {
   /** Whether this is a main view, which is also captured on a phone and in Spanish. */
   isMain?: true;
   size?: FakeSize;
-  /** What happens in the cluster before the page is opened. Time only passes here. */
+  /** Sets up what happens in the cluster before the page is opened. Time only passes here. */
   prepare?(server: FakeServer): void;
   /** Navigates to this view. */
   show?(page: Page, server: FakeServer): Promise<void>;

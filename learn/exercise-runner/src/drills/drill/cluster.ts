@@ -93,8 +93,8 @@ function isReady(object: KubeObject): boolean {
 }
 
 /**
- * Whether a pod belongs to the control plane, the cluster DNS or kube-proxy. Users run pods in
- * kube-system too, and one of theirs that fails is no reason to restore the cluster.
+ * Returns whether a pod belongs to the control plane, the cluster DNS or kube-proxy. Users run pods
+ * in kube-system too, and one of theirs that fails is no reason to restore the cluster.
  */
 function isSystemPod({ metadata: { labels = {} } }: KubeObject): boolean {
   return (

@@ -47,7 +47,7 @@ export type ActiveDrill = Selection & { nodes: NodeNames; before: Before } & (
   );
 
 export interface Snapshots {
-  /** Whether this kind of cluster can have snapshots. A save may still be refused. */
+  /** Returns whether this kind of cluster can have snapshots. A save may still be refused. */
   areSupported(): Promise<boolean>;
   save(): Promise<{ name: string } | { refusal: string }>;
   /**
@@ -84,7 +84,10 @@ export interface DrillEnvironment {
   readonly nodeDisks?: boolean;
 }
 
-/** Whether `flotilla why` and the timeline are locked, because they would give the causes away. */
+/**
+ * Returns whether `flotilla why` and the timeline are locked, because they would give the causes
+ * away.
+ */
 export const locks = (active: ActiveDrill | undefined): boolean =>
   active !== undefined && active.phase !== "finished";
 

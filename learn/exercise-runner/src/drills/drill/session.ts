@@ -291,7 +291,7 @@ export class DrillSession {
     );
   }
 
-  /** Whether starting another drill would abandon this one, or the rest of its exam. */
+  /** Returns whether starting another drill would abandon this one, or the rest of its exam. */
   private isUnfinished(active: ActiveDrill): boolean {
     if (active.phase !== "finished") return active.phase === "open";
     return active.exam !== undefined && !this.isExamOver(active.exam, this.attempt(active.journal));

@@ -8,7 +8,7 @@ import type { HostConfig } from "../../labs/index.ts";
 
 const TIMEOUT_MS = 30_000;
 
-/** The `flotilla` command of a drill's scripts, which only has `ssh`. */
+/** Creates the `flotilla` command of a drill's scripts, which only has `ssh`. */
 export const flotillaProgram = (clock: Clock, control: Channel, config: HostConfig): Program => ({
   names: ["flotilla"],
   async run(process) {

@@ -69,7 +69,10 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     return this.config.cluster;
   }
 
-  /** The learner's name: from the command line, else the last saved one, else the OS user name. */
+  /**
+   * Returns the learner's name: from the command line, else the last saved one, else the OS user
+   * name.
+   */
   get student(): string {
     const { student } = this.config;
     const file = join(this.home, "student");
@@ -201,8 +204,8 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
   }
 
   /**
-   * Whether another process is already watching the lab, so that this one only has to read the
-   * journal.
+   * Returns whether another process is already watching the lab, so that this one only has to read
+   * the journal.
    */
   get isWatched(): boolean {
     return isWatched(this.dir);
@@ -221,12 +224,12 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     return { isBusy: () => load.summary().isBusy, stop: () => load.stop() };
   }
 
-  /** The name of the cluster's context in kubeconfig files. */
+  /** Returns the name of the cluster's context in kubeconfig files. */
   private get contextName(): string {
     return parse(readFileSync(this.adminFile, "utf8"))["current-context"];
   }
 
-  /** The path of the administrator's kubeconfig. */
+  /** Returns the path of the administrator's kubeconfig. */
   get adminFile(): string {
     return join(this.config.stateDir, "admin.conf");
   }

@@ -39,7 +39,7 @@ export function readScriptImages(root: string): ScriptImage[] {
   });
 }
 
-/** Changes with the image's contents, so that images of older versions are replaced. */
+/** Computes a digest of the image's files, so that images of older versions are replaced. */
 export const computeDigest = ({ files }: ScriptImage): string => digest(JSON.stringify(files));
 
 /**

@@ -17,7 +17,7 @@ function watcher(dir: string): ProcessId | undefined {
 }
 
 /**
- * Whether another process is already watching the lab.
+ * Returns whether another process is already watching the lab.
  * @param dir the cluster's lab state directory
  */
 export const isWatched = (dir: string): boolean =>

@@ -75,7 +75,7 @@ export interface LabEnvironment {
   readonly archive: Archive;
   readonly key: Signer;
 
-  /** Whether a drill has changed the cluster, so that no lab can start. */
+  /** Returns whether a drill has changed the cluster, so that no lab can start. */
   hasDrill?(): boolean;
   activeLab(): ActiveLab | undefined;
   setCurrent(current: ActiveLab | undefined): void;

@@ -59,7 +59,10 @@ export class LabWatcher {
   /** Why a source is currently unavailable, by its variable name in expressions. */
   private readonly failures = new Map<string, string>();
 
-  /** @param changed called on every change */
+  /**
+   * Creates an informer for each resource that the lab observes.
+   * @param changed called on every change
+   */
   constructor(deps: LabWatcherDeps, { spec }: Lab, changed: () => void) {
     this.deps = deps;
     this.changed = changed;
@@ -146,12 +149,12 @@ export class LabWatcher {
     );
   }
 
-  /** Whether all informers have synced. */
+  /** Returns whether all informers have synced. */
   get ready(): boolean {
     return [...this.informers.values()].every((informer) => informer.hasSynced());
   }
 
-  /** The currently unavailable sources, with the error if there is one. */
+  /** Returns the currently unavailable sources, with the error if there is one. */
   get unobserved(): string[] {
     const lists = [...this.informers]
       .filter(([, informer]) => !informer.hasSynced())
@@ -159,12 +162,15 @@ export class LabWatcher {
     return [...lists, ...[...this.failures].map(([what, why]) => `${what}: ${why}`)];
   }
 
-  /** Whether the step's command has run at least once, if it has one. */
+  /** Returns whether the step's command has run at least once, if it has one. */
   get hasOutput(): boolean {
     return !this.hasCommand || this.observed.output !== undefined;
   }
 
-  /** Whether every source has been polled once, and every probe has succeeded or failed once. */
+  /**
+   * Returns whether every source has been polled once, and every probe has succeeded or failed
+   * once.
+   */
   get hasStarted(): boolean {
     const hasPolled = ![...this.failures.values()].includes(NO_RESPONSE);
     return (

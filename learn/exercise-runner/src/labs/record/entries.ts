@@ -31,7 +31,10 @@ const DRILL_ENTRIES: Record<DrillEntry["type"], ObjectShape> = {
 
 const LINE = { "entry!": { "type!": "string", "atMs!": "number" } } as const;
 
-/** Whether the lines are the entries of a lab or of a drill, of which the first is its start. */
+/**
+ * Returns whether the lines are the entries of a lab or of a drill, of which the first is its
+ * start.
+ */
 export function isWellFormed(lines: readonly string[]): boolean {
   let shapes: Record<string, ObjectShape> | undefined;
   try {

@@ -90,17 +90,17 @@ export class ProgressTracker {
     this.followed = -1;
   }
 
-  /** Whether the step's command has produced output since observation started. */
+  /** Returns whether the step's command has produced output since observation started. */
   get hasOutput(): boolean {
     return this.labWatcher?.hasOutput ?? true;
   }
 
-  /** Whether every source of the current step has been polled once. */
+  /** Returns whether every source of the current step has been polled once. */
   get hasStarted(): boolean {
     return this.labWatcher?.hasStarted ?? false;
   }
 
-  /** The currently unavailable sources. */
+  /** Returns the currently unavailable sources. */
   get unobserved(): string[] {
     return this.labWatcher?.unobserved ?? [];
   }

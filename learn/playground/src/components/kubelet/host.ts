@@ -14,7 +14,7 @@ import type { SimulatedMounter } from "./volumes.ts";
 export interface StaticPods {
   /** Returns the manifests in YAML, by file name, once they exist. They never change. */
   manifests(): Promise<ReadonlyMap<string, string>>;
-  /** Whether containers restart without backoff at this Unix time. */
+  /** Returns whether containers restart without backoff at this Unix time. */
   suspendsBackoff(nowMs: number): boolean;
 }
 
@@ -31,8 +31,8 @@ const GIB = 2 ** 30;
 const RESOURCES = { cpus: 4, memoryBytes: 8 * GIB, diskBytes: 100 * GIB };
 
 /**
- * A node whose disk is in memory. It has no devices, CSI or DRA plugins, and its pod network is
- * always ready.
+ * Creates the kubelet's host for a node whose disk is in memory. It has no devices, CSI or DRA
+ * plugins, and its pod network is always ready.
  */
 export const simulatedHost = ({
   node,

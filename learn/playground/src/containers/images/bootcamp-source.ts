@@ -1,6 +1,6 @@
 export const PORT = 8080;
 
-/** The file that the tutorial looks at. It does in Node.js what bootcamp.ts simulates. */
+/** Returns the file that the tutorial looks at. It does in Node.js what bootcamp.ts simulates. */
 export const bootcampSource = (
   version: number,
 ): string => `const { createServer } = require("http");

@@ -174,7 +174,10 @@ export const STRESS: Image = {
   programs: [stress],
 };
 
-/** A database that only starts if it has a password, and then accepts connections. */
+/**
+ * Creates the image of a database that only starts if it has a password, and then accepts
+ * connections.
+ */
 const database = (
   names: readonly string[],
   binary: string,

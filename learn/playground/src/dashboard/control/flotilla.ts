@@ -35,7 +35,7 @@ const dialEtcd =
   (target, _tls, events) =>
     cluster.network.dial("http://laptop", target, events, runInline);
 
-/** The flotilla CLI as a shell command. It runs the same subcommands as on a real host. */
+/** Creates the flotilla CLI as a shell command. It runs the same subcommands as on a real host. */
 export const flotillaProgram = (playground: Playground): Program => ({
   names: ["flotilla", "./flotilla"],
   async run(process) {
