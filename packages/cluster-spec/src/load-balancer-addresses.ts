@@ -2,14 +2,20 @@ import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
 import { addressIn, getNodeAddresses, type Network } from "./network.ts";
 
 /**
+ * The host numbers of the first and the last address for LoadBalancer Services in the node subnet.
+ * `Network.nodeSubnet` describes how the other addresses are used.
+ */
+const FIRST_HOST_NUMBER = 200;
+const LAST_HOST_NUMBER = 250;
+
+/**
  * Returns the first and the last address that Services of type LoadBalancer get, for each IP family
  * of the cluster.
  */
 function computeRanges(network: Network): [first: string, last: string][] {
-  const [first, last] = [200, 250].map((n) =>
-    getNodeAddresses(network, addressIn(network.nodeSubnet, n)),
-  );
-  return first!.map((address, i) => [address, last![i]!]);
+  const first = getNodeAddresses(network, addressIn(network.nodeSubnet, FIRST_HOST_NUMBER));
+  const last = getNodeAddresses(network, addressIn(network.nodeSubnet, LAST_HOST_NUMBER));
+  return first.map((address, i) => [address, last[i]!]);
 }
 
 /**
