@@ -8,26 +8,36 @@ import type { InjectedFault } from "@flotilla/control";
  */
 const ANNOTATION = "flotilla.dev/cordoned-by";
 
+/** The values that cordon or uncordon a node. In a merge patch, null removes a field. */
+interface CordonPatch {
+  cordonedBy: string | null;
+  unschedulable: true | null;
+}
+
 /** Keeps new pods off a node while an experiment drains it. */
 export function cordonFault(api: () => ApiClient, id: string, node: string): InjectedFault {
   let isApplied = false;
-  const patch = (annotation: string | null, unschedulable: true | null) =>
+  const patch = ({ cordonedBy, unschedulable }: CordonPatch) =>
     api().patch(Nodes, node, {
       type: "merge",
-      body: { metadata: { annotations: { [ANNOTATION]: annotation } }, spec: { unschedulable } },
+      body: { metadata: { annotations: { [ANNOTATION]: cordonedBy } }, spec: { unschedulable } },
     });
 
   return {
     exclusive: [`the cordon of ${node}`],
     async apply() {
       if (isApplied) return;
-      if (!(await api().get(Nodes, node)).spec?.unschedulable) await patch(id, true);
+      if (!(await api().get(Nodes, node)).spec?.unschedulable) {
+        await patch({ cordonedBy: id, unschedulable: true });
+      }
       isApplied = true;
     },
     effect: async () => ({ hits: isApplied ? 1 : 0, text: `${node} is unschedulable` }),
     async heal() {
       const current = await api().get(Nodes, node).catch(ignoreNotFound);
-      if (current?.metadata.annotations?.[ANNOTATION] === id) await patch(null, null);
+      if (current?.metadata.annotations?.[ANNOTATION] === id) {
+        await patch({ cordonedBy: null, unschedulable: null });
+      }
     },
   };
 }
