@@ -17,7 +17,7 @@ exitOnUncaughtError();
  * Runs the command line in Docker, if the only cluster is there. Resolves to the exit code, or to
  * undefined if the command must run on this host.
  */
-async function inDocker(): Promise<number | undefined> {
+async function tryRunInDocker(): Promise<number | undefined> {
   if (
     isHostCommand(process.argv[2]) ||
     env.FLOTILLA_HOME ||
@@ -35,6 +35,6 @@ async function inDocker(): Promise<number | undefined> {
   });
 }
 
-const onHost = () => runProgram({ hostEnv: readHostEnvironment(env) }, process.argv.slice(2));
-const code = (await inDocker()) ?? (await onHost());
+const runOnHost = () => runProgram({ hostEnv: readHostEnvironment(env) }, process.argv.slice(2));
+const code = (await tryRunInDocker()) ?? (await runOnHost());
 process.exitCode = code || process.exitCode;

@@ -189,7 +189,7 @@ async function createPrerequisites(
 export async function checkOnCluster(
   options: CheckRequest,
   access: CheckCluster,
-  { objects: written, prerequisites, ...input }: Awaited<ReturnType<typeof readInput>>,
+  { objects: inputObjects, prerequisites, ...input }: Awaited<ReturnType<typeof readInput>>,
   deps: AppDeps,
 ): Promise<number> {
   const { clock } = deps;
@@ -198,18 +198,18 @@ export async function checkOnCluster(
   using cleanup = new DisposableStack();
   cleanup.defer(() => cluster.close());
   const kinds = await createPrerequisites(prerequisites, cluster, deps);
-  const objects = assignNamespaces(written, kinds, options.namespace ?? "default");
+  const objects = assignNamespaces(inputObjects, kinds, options.namespace ?? "default");
 
   // Each experiment gets its own client. It follows the logs of its pods, which would use up the
   // connections of a shared one.
   const runExperiment: CheckDeps["runExperiment"] = async (experiment, text, signal) => {
-    const own = connect();
+    const connection = connect();
     const quiet = { print() {}, showInDashboard() {} };
     const path = `${experiment.metadata.name}.yaml`;
     const { outcome } = await runFile(
       { path, text, experiment },
-      { ...deps, ...own, ...quiet, signal },
-    ).finally(own.close);
+      { ...deps, ...connection, ...quiet, signal },
+    ).finally(connection.close);
     return outcome;
   };
 

@@ -142,7 +142,7 @@ async function createOrUpdate(
     options,
     async ({ control, settings }) => {
       const startMs = context.clock.monotonic();
-      const selection = clusterExists(settings) ? "if-added" : "always";
+      const whenToSelectContext = clusterExists(settings) ? "if-added" : "always";
       const timeoutMs = (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000;
       const request = { cluster, timeoutMs, discard: options.discard };
       const call = options.from
@@ -165,7 +165,12 @@ async function createOrUpdate(
       // Blank nodes have no kubeconfig until the user runs kubeadm.
       if (!kubeconfig) return printBlankNodes(context, control, settings);
 
-      const file = await addContext(context, settings, kubeconfig.yaml, selection);
+      const kubeconfigFile = await addContext(
+        context,
+        settings,
+        kubeconfig.yaml,
+        whenToSelectContext,
+      );
       if (failure) throw failure;
 
       const elapsedSeconds = (context.clock.monotonic() - startMs) / 1000;
@@ -185,7 +190,7 @@ async function createOrUpdate(
           name: settings.name,
           context: kubeconfig.context,
           server: kubeconfig.server,
-          kubeconfig: file,
+          kubeconfig: kubeconfigFile,
           ingress: urls[0],
           services,
           page: dashboardUrl,
@@ -199,7 +204,7 @@ async function createOrUpdate(
         name: settings.name,
         selectionFlags: settings.selectionFlags,
         kubeconfig,
-        file,
+        file: kubeconfigFile,
         elapsedSeconds,
         services,
         page: dashboardUrl,

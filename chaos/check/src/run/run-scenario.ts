@@ -140,26 +140,35 @@ export async function runScenario(
   deps: ScenarioDeps,
 ): Promise<Omit<ScenarioResult, "wasAlone" | "durationMs">> {
   const { behavior, config, recorder, workers } = deps;
-  const nothing = { scenario, requests: 0, failedRequests: 0, causes: [] };
+  const emptyResult = { scenario, requests: 0, failedRequests: 0, causes: [] };
 
   const isPowerFailure = scenario.type === "power-failure";
   const pods = recorder.view.pods.lister.list();
   const lostNode = isPowerFailure ? chooseLostNode(copy, behavior, workers, pods) : undefined;
   if (isPowerFailure && !lostNode) {
     const remark = "its pods only run on control plane nodes, or next to the Ingress proxy";
-    return { ...nothing, verdict: "inconclusive", remark };
+    return { ...emptyResult, verdict: "inconclusive", remark };
   }
 
   const input = { scenario, workloads: copy.workloads, behavior, config, lostNode };
   // The report shows a second version of the experiment, with the original namespaces and without
   // credentials.
   const text = writeScenario({ ...input, placement: copy.placement });
-  const saved = writeScenario({ ...input, behavior: redact(behavior), placement: AS_WRITTEN });
-  const outcome = await deps.runExperiment(readExperiment(text, scenario.name), saved);
-  const ran = { experiment: saved, outcome };
+  const reportedText = writeScenario({
+    ...input,
+    behavior: redact(behavior),
+    placement: AS_WRITTEN,
+  });
+  const outcome = await deps.runExperiment(readExperiment(text, scenario.name), reportedText);
+  const runFields = { experiment: reportedText, outcome };
   const [run] = outcome.runs;
   if (!run || run.aborted) {
-    return { ...nothing, ...ran, verdict: "inconclusive", remark: outcome.reasons.join("; ") };
+    return {
+      ...emptyResult,
+      ...runFields,
+      verdict: "inconclusive",
+      remark: outcome.reasons.join("; "),
+    };
   }
 
   const samples = run.observations.series
@@ -168,7 +177,12 @@ export async function runScenario(
   const failures = samples.filter(isFailure);
   const evidence = collectEvidence(scenario, copy, run, lostNode, deps);
   const causes = judgeCauses(diagnose(evidence, failures), config);
-  const result = { ...nothing, ...ran, requests: samples.length, failedRequests: failures.length };
+  const result = {
+    ...emptyResult,
+    ...runFields,
+    requests: samples.length,
+    failedRequests: failures.length,
+  };
 
   // CPU starvation can cause timeouts and lost events. If the host was busy or events were lost,
   // only the causes with specific evidence count.
@@ -190,7 +204,7 @@ export async function runScenario(
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
 
   // Only a DNS outage gets here without an effect. `findDoubt` reports all other such faults.
-  const isIdle = !run.impacts.some(({ tookEffect }) => tookEffect);
-  const remark = isIdle ? "no pod looked up a name meanwhile" : undefined;
+  const hadNoEffect = !run.impacts.some(({ tookEffect }) => tookEffect);
+  const remark = hadNoEffect ? "no pod looked up a name meanwhile" : undefined;
   return { ...result, causes, verdict: "passed", remark };
 }
