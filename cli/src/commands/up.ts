@@ -101,6 +101,10 @@ async function upWithConsent(
   }
 }
 
+/**
+ * Has flotillad create, clone or update the cluster, adds the cluster to the kubeconfig, and prints
+ * the result.
+ */
 async function createOrUpdate(
   context: Context,
   target: Settings,
@@ -132,13 +136,13 @@ async function createOrUpdate(
     noteOtherBuild(context, target);
   }
 
-  // This reads the settings again, since they depend on which clusters still exist.
+  // `withControl` reads the settings again, since they depend on which clusters still exist.
   await withControl(
     context,
     options,
     async ({ control, settings }) => {
       const startMs = context.clock.monotonic();
-      const selection = clusterExists(settings) ? "if-added" : "always";
+      const whenToSelectContext = clusterExists(settings) ? "if-added" : "always";
       const timeoutMs = (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000;
       const request = { cluster, timeoutMs, discard: options.discard };
       const call = options.from
@@ -158,9 +162,15 @@ async function createOrUpdate(
         const { config } = await control.call(ControlService.status, {});
         if (!config?.blank) throw error;
       });
+      // Blank nodes have no kubeconfig until the user runs kubeadm.
       if (!kubeconfig) return printBlankNodes(context, control, settings);
 
-      const file = await addContext(context, settings, kubeconfig.yaml, selection);
+      const kubeconfigFile = await addContext(
+        context,
+        settings,
+        kubeconfig.yaml,
+        whenToSelectContext,
+      );
       if (failure) throw failure;
 
       const elapsedSeconds = (context.clock.monotonic() - startMs) / 1000;
@@ -180,7 +190,7 @@ async function createOrUpdate(
           name: settings.name,
           context: kubeconfig.context,
           server: kubeconfig.server,
-          kubeconfig: file,
+          kubeconfig: kubeconfigFile,
           ingress: urls[0],
           services,
           page: dashboardUrl,
@@ -194,7 +204,7 @@ async function createOrUpdate(
         name: settings.name,
         selectionFlags: settings.selectionFlags,
         kubeconfig,
-        file,
+        file: kubeconfigFile,
         elapsedSeconds,
         services,
         page: dashboardUrl,
