@@ -141,8 +141,8 @@ async function applyPlan(
 }
 
 /**
- * Whether the controller created an object for a student's cluster. The results ConfigMap of "ana"
- * doesn't belong to the cluster of "ana-results".
+ * Returns whether the controller created an object for a student's cluster. The results ConfigMap
+ * of "ana" doesn't belong to the cluster of "ana-results".
  */
 function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): boolean {
   const student = object.metadata.labels?.[STUDENT] ?? "";

@@ -30,7 +30,7 @@ function isEqual(actual: string, expected: string): boolean {
   return actualBytes.length === expectedBytes.length && timingSafeEqual(actualBytes, expectedBytes);
 }
 
-/** Whether a request has this token in its URL, or the session cookie for it. */
+/** Returns whether a request has this token in its URL, or the session cookie for it. */
 export function isAuthenticated(
   { url = "", headers }: Pick<IncomingMessage, "url" | "headers">,
   token: string,

@@ -34,7 +34,10 @@ export class FileReload {
   private lastError: string | undefined;
   private timer: Timer | undefined;
 
-  /** @param texts The contents of the files that are already in use. */
+  /**
+   * Creates a poller for the files at `paths`, which passes changed contents to `handler`.
+   * @param texts The contents of the files that are already in use.
+   */
   constructor(
     clock: Clock,
     paths: readonly string[],

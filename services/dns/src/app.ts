@@ -26,7 +26,10 @@ export interface DnsConfig {
 
 export interface Dns {
   handle: Handler;
-  /** Whether the informers have synced. Until then, a name that seems to be missing may exist. */
+  /**
+   * Returns whether the informers have synced. Until then, a name that seems to be missing may
+   * exist.
+   */
   ready(): boolean;
   synced(): Promise<void>;
   /**

@@ -14,7 +14,7 @@ export interface CacheSizes {
   denial: number;
 }
 
-/** Whether a reply is negative: the name doesn't exist, or has no records of the type. */
+/** Returns whether a reply is negative: the name doesn't exist, or has no records of the type. */
 export const isDenial = (reply: Buffer): boolean =>
   (reply.readUInt8(3) & 15) === 3 || reply.readUInt16BE(6) === 0;
 

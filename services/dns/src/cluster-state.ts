@@ -18,11 +18,11 @@ export interface Endpoint {
 export interface ClusterState {
   namespaceExists(name: string): boolean;
   service(namespace: string, name: string): Service | undefined;
-  /** The derived Service for an imported multicluster Service of this name. */
+  /** Returns the derived Service for an imported multicluster Service of this name. */
   importedService(namespace: string, name: string): Service | undefined;
   /**
-   * The ready endpoints of a service. With publishNotReadyAddresses the slices mark all endpoints
-   * as ready.
+   * Returns the ready endpoints of a service. With publishNotReadyAddresses the slices mark all
+   * endpoints as ready.
    */
   endpoints(namespace: string, service: string): Endpoint[];
   servicesByIP(ip: string): Service[];

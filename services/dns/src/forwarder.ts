@@ -171,8 +171,8 @@ const readRcode = (reply: Buffer): string =>
   "other";
 
 /**
- * How long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers (RFC
- * 2308). Errors and truncated replies aren't cached.
+ * Returns how long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers
+ * (RFC 2308). Errors and truncated replies aren't cached.
  */
 function ttlOfMs(reply: Buffer): number {
   try {

@@ -97,7 +97,7 @@ const queryOverStream =
 
 const queryTcp = queryOverStream((to) => net.connect(to));
 
-/** Whether a message is a reply to the query: it must have the same id. */
+/** Returns whether a message is a reply to the query: it must have the same id. */
 function isReplyTo(reply: Buffer, query: Buffer): boolean {
   return (
     reply.length >= 12 &&

@@ -64,9 +64,9 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
 }
 
 /**
- * Whether a query has one question, and no more records than NOTIFY, IXFR, EDNS and TSIG need, as
- * CoreDNS requires too. Each name may lead through a chain of compression pointers, so thousands of
- * them would take quadratic time to decode.
+ * Returns whether a query has one question, and no more records than NOTIFY, IXFR, EDNS and TSIG
+ * need, as CoreDNS requires too. Each name may lead through a chain of compression pointers, so
+ * thousands of them would take quadratic time to decode.
  */
 const hasPlausibleCounts = (data: Buffer): boolean =>
   data.readUInt16BE(4) === 1 &&

@@ -24,7 +24,7 @@ export const ERRORS = {
   ],
   memberBadUrls: [Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"],
   memberNotFound: [Code.NOT_FOUND, "etcdserver: member not found"],
-  /** Only other members get this error. */
+  /** The error that only other members get, when they have been removed from the cluster. */
   memberRemoved: [Code.NOT_FOUND, "the member has been permanently removed from the cluster"],
   memberNotLearner: [Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"],
   learnerNotReady: [
@@ -96,7 +96,7 @@ export const ERRORS = {
   clusterIdMismatch: [Code.FAILED_PRECONDITION, "etcdserver: request cluster ID mismatch"],
 } as const satisfies Record<string, readonly [Code, string]>;
 
-/** Whether the error means that this member is permanently excluded from the cluster. */
+/** Returns whether the error means that this member is permanently excluded from the cluster. */
 export const isMemberRemovedError = ({ message }: Error) =>
   message === ERRORS.memberRemoved[1] || message === ERRORS.memberReplaced[1];
 

@@ -34,7 +34,7 @@ export class Certificates {
     this.loaded = load(files);
   }
 
-  /** The present contents of the files. */
+  /** Returns the current contents of the certificate files. */
   get current(): SecureContextOptions {
     this.refresh();
     return this.loaded;

@@ -50,7 +50,7 @@ export interface ControllerConfig {
 
 export interface IngressController {
   start(): void;
-  /** Whether the routes of all Ingresses have been loaded. */
+  /** Returns whether the routes of all Ingresses have been loaded. */
   ready(): boolean;
   /** Returns the actual listening port for a configured port, which may be 0. */
   getPort(port: number): number;

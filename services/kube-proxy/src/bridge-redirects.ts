@@ -21,7 +21,8 @@ export class BridgeRedirects {
   }
 
   /**
-   * The bridges whose traffic still bypasses the IP stack, because the kernel rejected the rules.
+   * Returns the bridges whose traffic still bypasses the IP stack, because the kernel rejected the
+   * rules.
    */
   get missing(): readonly Bridge[] {
     return this.accepted ? [] : this.bridges;

@@ -94,8 +94,8 @@ const NULLABLE: Readonly<Record<string, unknown>> = {
 };
 
 /**
- * Whether a field has its default value. kubeadm writes all fields, with null, false, 0 or "" for
- * the defaults.
+ * Returns whether a field has its default value. kubeadm writes all fields, with null, false, 0 or
+ * "" for the defaults.
  */
 function isDefault(field: string, value: unknown): boolean {
   if (Object.hasOwn(NULLABLE, field)) return value === null || value === NULLABLE[field];

@@ -20,6 +20,7 @@ export class EndpointChanges {
   private syncs = 0;
 
   /**
+   * Creates a tracker with no pending changes.
    * @param startedMs earlier changes are ignored, since their latency would only measure how long
    *   kube-proxy wasn't running
    */

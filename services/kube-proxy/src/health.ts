@@ -29,8 +29,8 @@ export function proxyHealth(
 }
 
 /**
- * Whether load balancers may send new connections to this node. One that is about to be removed
- * gets none (KEP-3836).
+ * Returns whether load balancers may send new connections to this node. One that is about to be
+ * removed gets none (KEP-3836).
  */
 export const isEligible = (node: Node | undefined): boolean =>
   !node?.metadata.deletionTimestamp &&

@@ -30,7 +30,8 @@ const PROGRAMMING_SECONDS = [
 ];
 
 /**
- * Metrics that upstream also has carry upstream's names, labels and buckets.
+ * Creates kube-proxy's metrics. Those that upstream also has use upstream's names, labels and
+ * buckets.
  * @param families the node's IP families. Upstream syncs each separately, while here one sync
  *   counts for all of them
  */

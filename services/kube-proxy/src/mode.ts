@@ -28,11 +28,11 @@ export interface Forwarder {
   /** Returns the keys of the active rules. */
   listening(): string[];
   /**
-   * The connections forwarded to each endpoint. A forwarder that leaves them to the kernel doesn't
-   * see them.
+   * Returns the connections forwarded to each endpoint. A forwarder that leaves them to the kernel
+   * doesn't see them.
    */
   connections?(): Iterable<{ service: string; endpoint: string; count: number }>;
-  /** Called on shutdown. */
+  /** Stops the forwarder's work when kube-proxy shuts down. */
   closeAll(): void;
 }
 
@@ -44,7 +44,7 @@ export interface Mode {
   remove(range: string): Promise<void>;
   /** Whether kube-proxy listens on Service IPs in the node's root network namespace. */
   sharesPorts: boolean;
-  /** Called before the first rules. */
+  /** Prepares the node before the first rules are applied. */
   prepare(): void;
   /** Called after the rules have changed. */
   applied(rules: ReadonlyMap<string, Rule>, node: Node | undefined): void;

@@ -39,7 +39,7 @@ export function nodePortAddresses(
 }
 
 /**
- * Whether the range `cidr` contains the address `ip`.
+ * Returns whether the range `cidr` contains the address `ip`.
  * @throws Error if `cidr` is invalid
  */
 export function inCIDR(ip: string, cidr: string): boolean {

@@ -58,8 +58,8 @@ export function planRules(
 }
 
 /**
- * Whether this proxy handles the Service, which is the case unless it has a service-proxy-name
- * label.
+ * Returns whether this proxy handles the Service, which is the case unless it has a
+ * service-proxy-name label.
  */
 export const shouldProxy = ({ metadata }: Service): boolean =>
   metadata.labels?.[PROXY_NAME_LABEL] === undefined;
@@ -152,10 +152,10 @@ function* generateRules(
 }
 
 /**
- * Whether the port must be left to a hostNetwork backend (such as node-exporter) that uses the
- * Service's port number and is not ready yet. Such a backend usually binds the wildcard address,
- * which fails while the proxy listens on the Service IP. Once it is ready, either the proxy can
- * listen again, or the backend itself serves the Service IP.
+ * Returns whether the port must be left to a hostNetwork backend (such as node-exporter) that uses
+ * the Service's port number and is not ready yet. Such a backend usually binds the wildcard
+ * address, which fails while the proxy listens on the Service IP. Once it is ready, either the
+ * proxy can listen again, or the backend itself serves the Service IP.
  */
 function reservedForHostPod(
   endpoints: readonly PortEndpoint[],

@@ -22,8 +22,8 @@ const MIN_SILENCE_MS = 1500;
 type State = { at: "new" } | { at: "probing" } | { at: "silent"; hasPendingData: boolean };
 
 /**
- * Whether a connection's peer has stopped responding. A single lost packet, or a slow link, is not
- * silence.
+ * Returns whether a connection's peer has stopped responding. A single lost packet, or a slow link,
+ * is not silence.
  */
 const isSilent = ({ unanswered, sinceLastAckMs, roundTripMs }: TcpInfo): boolean =>
   unanswered >= 2 && sinceLastAckMs >= MIN_SILENCE_MS + 2 * roundTripMs;

@@ -82,7 +82,7 @@ async function cleanUpKernelMode(range: string, log: Logger): Promise<void> {
 }
 
 /**
- * Whether an IPv4 CIDR has a local route.
+ * Returns whether an IPv4 CIDR has a local route.
  * @param table contents of /proc/net/fib_trie. Each address is followed by one line per prefix that
  *   starts there.
  */

@@ -23,7 +23,10 @@ export class StartError extends Error {
   override name = "StartError";
   readonly reason: StartReason;
 
-  /** @param options the cause is only logged, because it may reveal paths of the node */
+  /**
+   * Creates an error with the reason why the container could not be started.
+   * @param options the cause is only logged, because it may reveal paths of the node
+   */
   constructor(reason: StartReason, message: string, options?: ErrorOptions) {
     super(message, options);
     this.reason = reason;

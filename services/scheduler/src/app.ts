@@ -47,7 +47,7 @@ export interface RunningScheduler {
    * informers must be running.
    */
   lead(signal: AbortSignal): void;
-  /** Health check: returns what blocks scheduling, or undefined if nothing does. */
+  /** Returns what blocks scheduling, or undefined if nothing does. The health check uses it. */
   fault(): string | undefined;
   registry: Registry;
 }

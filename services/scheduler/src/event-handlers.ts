@@ -11,7 +11,7 @@ export interface EventHandlerDeps {
   cache: Cache;
   nominations: PodNominator;
   queue: SchedulingQueue;
-  /** Whether this process has a profile for pods that request the scheduler `name`. */
+  /** Returns whether this process has a profile for pods that request the scheduler `name`. */
   schedules(name: string): boolean;
   /** Called after every change. */
   notify(): void;
@@ -73,8 +73,8 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
   };
 
   /**
-   * A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that
-   * an event reports that it is skipped.
+   * Removes the nomination of a deleted pod that waits for a finalizer. The pod stays in the queue,
+   * so that an event reports that it is skipped.
    */
   const onPodTerminating = (pod: Pod, old?: Pod) => {
     if (cache.isAssumed(pod) || isGated(pod) || awaitsClaims(pod)) return onPodDelete(pod);
@@ -144,8 +144,8 @@ function storeBound(
 }
 
 /**
- * Whether a field has changed that plugins read. Heartbeats update a node many times a minute, and
- * these updates must not count.
+ * Returns whether a field has changed that plugins read. Heartbeats update a node many times a
+ * minute, and these updates must not count.
  */
 function nodeChanged(node: Node, old: Node): boolean {
   const relevant = ({ metadata, spec, status }: Node) =>

@@ -15,7 +15,7 @@ export interface SchedulerMetrics {
 }
 
 const ATTEMPT_SECONDS = exponentialBuckets(0.001, 2, 15);
-/** From this number of attempts on, pods share one label value. */
+/** The number of scheduling attempts from which pods share one label value. */
 const MAX_ATTEMPTS = 15;
 
 /** Creates the scheduler's metrics, with upstream's names, labels and buckets. */

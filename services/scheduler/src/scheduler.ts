@@ -97,7 +97,7 @@ export class Scheduler {
     return this.running;
   }
 
-  /** Health check: returns what blocks scheduling, or undefined if nothing does. */
+  /** Returns what blocks scheduling, or undefined if nothing does. The health check uses it. */
   fault(): string | undefined {
     const nowMs = this.deps.clock.monotonic();
     for (const [pod, startedMs] of this.binds) {

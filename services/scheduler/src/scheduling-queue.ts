@@ -156,7 +156,7 @@ export class SchedulingQueue {
     this.backoff.reset(key);
   }
 
-  /** Whether the pod has been neither bound nor deleted since it was popped. */
+  /** Returns whether the pod has been neither bound nor deleted since it was popped. */
   wantsNode(pod: Pod): boolean {
     const entry = this.entries.get(podKey(pod));
     return entry !== undefined && !isPodTerminating(entry.pod);
@@ -171,8 +171,8 @@ export class SchedulingQueue {
   }
 
   /**
-   * Whether the backoff after the pod's last failure is still running. For an in-flight pod this
-   * means that it was popped early.
+   * Returns whether the backoff after the pod's last failure is still running. For an in-flight pod
+   * this means that it was popped early.
    */
   isBackingOff(pod: Pod): boolean {
     return this.clock.monotonic() < (this.entries.get(podKey(pod))?.untilMs ?? 0);

@@ -7,11 +7,13 @@ import { LAST_USED } from "../types.ts";
 /** Minimum interval between writes of a cluster's last-used annotation. */
 const PRECISION_MS = 60_000;
 
-/** Whether a request is a page navigation, as opposed to a request made by an open page. */
+/** Returns whether a request is a page navigation, as opposed to a request made by an open page. */
 export const isNavigation = ({ method, headers }: IncomingMessage): boolean =>
   method === "GET" && (headers.accept?.includes("text/html") ?? false);
 
-/** Whether a request indicates user activity. Background reads by an open dashboard don't. */
+/**
+ * Returns whether a request indicates user activity. Background reads by an open dashboard don't.
+ */
 export const isUserActivity = (request: IncomingMessage): boolean =>
   isNavigation(request) || request.method === "POST";
 

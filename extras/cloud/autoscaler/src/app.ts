@@ -74,7 +74,7 @@ class Autoscaler {
   private readonly recorder: EventRecorder;
   private readonly queue: WorkQueue;
   private lastScaleUpMs = Number.NEGATIVE_INFINITY;
-  /** Since when each node has been unneeded, on the monotonic clock. */
+  /** The time since which each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string | undefined, number>();
 
   constructor(

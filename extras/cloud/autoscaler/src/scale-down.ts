@@ -13,13 +13,13 @@ import { findGroup, type Group, type View } from "./view.ts";
 const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
-/** Whether a pod terminates with its node and needs no rescheduling. */
+/** Returns whether a pod terminates with its node and needs no rescheduling. */
 export const staysWithNode = (pod: Pod): boolean =>
   isPodTerminal(pod) || isMirrorPod(pod) || getControllerRef(pod)?.kind === "DaemonSet";
 
 /**
- * Whether a pod can be moved to another node. Pods without a controller, with local storage or in
- * kube-system block scale-down, unless annotated as safe to evict.
+ * Returns whether a pod can be moved to another node. Pods without a controller, with local storage
+ * or in kube-system block scale-down, unless annotated as safe to evict.
  */
 export function canMove({ metadata, spec, ...pod }: Pod): boolean {
   const safe = metadata.annotations?.[SAFE];

@@ -18,8 +18,8 @@ export interface ScaleUpPlan {
 }
 
 /**
- * Whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one node, so a
- * new node doesn't help them.
+ * Returns whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one
+ * node, so a new node doesn't help them.
  */
 const isUnschedulable = (pod: Pod): boolean =>
   !pod.spec?.nodeName &&

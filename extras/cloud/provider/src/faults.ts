@@ -34,7 +34,8 @@ export class Faults {
   }
 
   /**
-   * Whether detaching this volume is blocked. Each blocked call counts as an effect of the fault.
+   * Returns whether detaching this volume is blocked. Each blocked call counts as an effect of the
+   * fault.
    */
   detachIsStuck(volume: string): boolean {
     const found = this.list().find(

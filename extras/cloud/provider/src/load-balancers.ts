@@ -87,7 +87,8 @@ export class LoadBalancers {
 
 /**
  * Returns one address per family: the requested one, else the current one, else a free one.
- * @throws CloudError
+ * @throws CloudError BadRequest if the pool lacks all of the families or the requested address, or
+ *   Conflict if that address is taken or a range is exhausted
  */
 export function chooseAddresses(
   { address: requested, ipFamilies }: LoadBalancerSpec,

@@ -11,8 +11,8 @@ export const clusterOfWorks = (namespace: string | undefined): string | undefine
   namespace?.startsWith(WORKS_PREFIX) ? namespace.slice(WORKS_PREFIX.length) : undefined;
 
 /**
- * Whether a namespace is a system namespace of Kubernetes or the federation. Its objects aren't
- * propagated.
+ * Returns whether a namespace is a system namespace of Kubernetes or the federation. Its objects
+ * aren't propagated.
  */
 export const isReserved = (namespace: string): boolean =>
   /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) ||

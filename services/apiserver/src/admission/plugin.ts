@@ -48,7 +48,10 @@ export interface AdmissionAttributes {
  */
 export interface AdmissionPlugin {
   readonly name: string;
-  /** May change `object`. It runs before all validation, and isn't called for DELETE. */
+  /**
+   * Applies the plugin's changes, if any, to `object` in place. It runs before all validation, and
+   * isn't called for DELETE.
+   */
   mutate?(
     attributes: AdmissionAttributes,
     object: KubeObject,
@@ -87,7 +90,7 @@ export const forbiddenError = (
   );
 
 /**
- * Whether the request is a TokenReview or an access review. These two groups have no other
+ * Returns whether the request is a TokenReview or an access review. These two groups have no other
  * resources.
  */
 export const isReview = ({ definition: { group, custom } }: AdmissionAttributes): boolean =>

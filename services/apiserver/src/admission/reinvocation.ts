@@ -41,7 +41,10 @@ export class Reinvocation {
     if (this.rounds.round > 0 && this.output !== JSON.stringify(object)) this.markForReinvocation();
   }
 
-  /** Whether the webhook or policy has to run in this round. In the first round, all of them do. */
+  /**
+   * Returns whether the webhook or policy has to run in this round. In the first round, all of them
+   * do.
+   */
   isDue(id: string): boolean {
     return this.rounds.round === 0 || this.due.has(id);
   }

@@ -18,7 +18,7 @@ export class Reservation {
     this.undo = [];
   }
 
-  /** Whether there is anything to release. */
+  /** Returns whether there is anything to release. */
   get isOpen(): boolean {
     return this.undo.length > 0;
   }

@@ -162,8 +162,8 @@ export class Aggregator {
   }
 
   /**
-   * Priorities of groups and versions in discovery, from their APIServices or else from built-in
-   * defaults.
+   * Returns the priorities of groups and versions in discovery, from their APIServices or else from
+   * built-in defaults.
    */
   get priorities(): Priorities {
     const groups = new Map<string, number>();
@@ -316,8 +316,8 @@ export class Aggregator {
 }
 
 /**
- * Whether the APIService has the Available condition. Another API server may have set it; it is
- * trusted until this server's first probe.
+ * Returns whether the APIService has the Available condition. Another API server may have set it;
+ * it is trusted until this server's first probe.
  */
 function hasAvailableCondition({ status }: APIService): boolean {
   return isConditionTrue(status?.conditions, "Available");

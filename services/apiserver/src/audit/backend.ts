@@ -16,8 +16,9 @@ export interface Sink {
 /** Takes the events of requests, and passes them on to a sink. */
 export interface AuditBackend {
   /**
-   * Resolves to true when the request may proceed, or to false if the event was lost and the
-   * request must be rejected. Never rejects, since losses are reported where they happen.
+   * Records an audit event. Resolves to true when the request may proceed, or to false if the event
+   * was lost and the request must be rejected. Never rejects, since losses are reported where they
+   * happen.
    */
   record(event: AuditEvent): Promise<boolean>;
   close(): Promise<void>;

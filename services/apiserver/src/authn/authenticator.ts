@@ -54,7 +54,7 @@ export interface Authenticator {
 }
 
 interface AuthenticatorSettings {
-  /** Whether anonymous requests to this path are allowed. */
+  /** Returns whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean;
   audiences: readonly string[];
   frontProxies: readonly string[];
@@ -103,8 +103,8 @@ export function createAuthenticator(
 }
 
 /**
- * The user that a front proxy names. All but the anonymous user also get the group of authenticated
- * users.
+ * Returns the user with the group of authenticated users added. Anonymous and unauthenticated users
+ * are returned unchanged.
  */
 function withAuthenticatedGroup(user: User): User {
   if (

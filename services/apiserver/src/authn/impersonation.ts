@@ -106,8 +106,8 @@ function buildImpersonatedUser(
 }
 
 /**
- * The error for impersonating groups, a UID or extra fields without a user; upstream prints Go's
- * value.
+ * Returns the error for impersonating groups, a UID or extra fields without a user; upstream prints
+ * Go's value.
  */
 function missingUserError({ groups, uid = "", extra }: ImpersonationRequest): ApiError {
   const list = (values: readonly string[]) =>

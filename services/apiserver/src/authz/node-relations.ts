@@ -69,14 +69,14 @@ export class NodeRelations {
     return false;
   }
 
-  /** Whether a claim of one of the node's pods is bound to the volume. */
+  /** Returns whether a claim of one of the node's pods is bound to the volume. */
   private mounts(node: string, volume: string): boolean {
     const claim = cachedObject(this.store, "persistentvolumes", "", volume)?.spec?.claimRef;
     if (!claim?.name || !claim.namespace) return false;
     return this.uses(node, "persistentvolumeclaims", claim.namespace, claim.name);
   }
 
-  /** Whether the kubelet needs this Secret for a volume that it mounts. */
+  /** Returns whether the kubelet needs this Secret for a volume that it mounts. */
   private volumesUse(node: string, namespace: string, name: string): boolean {
     return cachedObjects(this.store, "persistentvolumes").some(
       (volume) =>
@@ -127,7 +127,8 @@ type Referred =
   | "resourceclaims";
 
 /**
- * Whether the pod refers to this secret, config map, claim or service account anywhere in its spec.
+ * Returns whether the pod refers to this secret, config map, claim or service account anywhere in
+ * its spec.
  */
 export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
   const { spec } = pod;

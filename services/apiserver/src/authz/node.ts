@@ -41,7 +41,9 @@ export class NodeAuthorizer implements Authorizer {
     return NODE_RULES.some((rule) => ruleAllows(rule, a)) ? ALLOWED : NO_OPINION;
   }
 
-  /** What a kubelet may do depends on its pods, so it can't be listed as rules. */
+  /**
+   * Returns no rules: what a kubelet may do depends on its pods, so it can't be listed as rules.
+   */
   rulesFor(): PolicyRule[] {
     return [];
   }
@@ -201,7 +203,7 @@ function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decis
     : noOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
 }
 
-/** Whether a collection request selects only the objects of this node. */
+/** Returns whether a collection request selects only the objects of this node. */
 const selects = ({ fieldSelector }: Attributes, node: string): boolean =>
   requirements(fieldSelector).some(
     ({ field, value }) => field === "spec.nodeName" && value === node,

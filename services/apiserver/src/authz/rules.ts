@@ -2,7 +2,7 @@ import { apiError } from "@flotilla/api";
 import { has, pathMatches } from "../request/patterns.ts";
 import type { Attributes, PolicyRule } from "./authorizer.ts";
 
-/** Whether one RBAC rule allows the request. */
+/** Returns whether one RBAC rule allows the request. */
 export function ruleAllows(rule: PolicyRule, a: Attributes): boolean {
   if (!has(rule.verbs, a.verb)) return false;
   if (!a.isResource) return (rule.nonResourceURLs ?? []).some((url) => pathMatches(url, a.path));

@@ -55,8 +55,8 @@ export class LegacyTokenUse {
   }
 
   /**
-   * Whether the Secret has the label of today. Another server, whose clock is ahead, may already
-   * have written tomorrow's.
+   * Returns whether the Secret has the label of today. Another server, whose clock is ahead, may
+   * already have written tomorrow's.
    */
   private isRecent(day: string | undefined): boolean {
     const nowMs = this.ctx.clock.now();

@@ -25,7 +25,8 @@ const named = (one: PolicyRule, ...resourceNames: string[]): PolicyRule => ({
 });
 
 /**
- * Rules for a controller that reads objects of one kind, and writes their status and finalizers.
+ * Returns the rules for a controller that reads objects of one kind, and writes their status and
+ * finalizers.
  */
 const workload = (
   groups: string | string[],

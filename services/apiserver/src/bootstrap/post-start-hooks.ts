@@ -63,7 +63,7 @@ export class PostStartHooks {
     return this.finished.has(hook);
   }
 
-  /** Whether the hook has finished, or is still within the grace period. */
+  /** Returns whether the hook has finished, or is still within the grace period. */
   isLive(hook: PostStartHook): boolean {
     return this.isFinished(hook) || this.clock.monotonic() < this.graceDeadlineMs;
   }

@@ -192,6 +192,7 @@ class RuleChecks {
   private readonly invalidFields: readonly string[];
 
   /**
+   * Creates a checker that adds its findings to `errors`.
    * @param invalidFields fields with errors. A schema with such a field must change anyway, so
    *   errors about its rules wouldn't help.
    */

@@ -149,7 +149,7 @@ export class PriorityLevel {
     return true;
   }
 
-  /** The request that is served next. */
+  /** Returns the request that is served next. */
   get next(): Waiting | undefined {
     if (this.waitingCount === 0) return undefined;
     let best: Queue | undefined;

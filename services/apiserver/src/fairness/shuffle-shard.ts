@@ -19,7 +19,7 @@ export function deal(flow: string, queues: number, handSize: number): number[] {
   return hand;
 }
 
-/** A 53-bit hash from two FNV-1a hashes. That is enough to choose 8 of 64 queues. */
+/** Computes a 53-bit hash from two FNV-1a hashes. That is enough to choose 8 of 64 queues. */
 function hash53(text: string): number {
   let low = 0x811c9dc5;
   let high = 0x1b873593;

@@ -61,7 +61,7 @@ export class HttpHandler {
     this.handler = handler;
   }
 
-  /** Whether requests are in flight, including watches, but not upgraded connections. */
+  /** Returns whether requests are in flight, including watches, but not upgraded connections. */
   get busy(): boolean {
     return this.running > 0;
   }

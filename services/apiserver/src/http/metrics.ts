@@ -83,6 +83,7 @@ export class RequestMetrics {
   });
 
   /**
+   * Sets up the request metrics, with no requests recorded yet.
    * @param isServed reports whether a resource exists. Others aren't used as labels, since clients
    *   could invent any number of them
    */

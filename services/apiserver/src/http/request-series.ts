@@ -21,7 +21,7 @@ export class RequestSeries {
     this.labels = labels;
   }
 
-  /** The labels of the metrics that don't distinguish dry runs. */
+  /** Returns the labels of the metrics that don't distinguish dry runs. */
   get labelsWithoutDryRun(): Labels {
     const { dry_run: _, ...labels } = this.labels;
     return labels;

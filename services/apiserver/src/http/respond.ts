@@ -17,8 +17,8 @@ const MIN_GZIP_BYTES = 128 * 1024;
 const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
 
 /**
- * Whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI documents
- * never are.
+ * Returns whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI
+ * documents never are.
  */
 function isIndented(
   { url = "", headers }: Pick<IncomingMessage, "url" | "headers">,

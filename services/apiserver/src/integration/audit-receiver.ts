@@ -58,7 +58,10 @@ export class AuditReceiver {
     await this.listen();
   }
 
-  /** Uses certificates of the harness's CA, which is created only when the harness starts. */
+  /**
+   * Switches to certificates issued by the harness's CA, which is created only when the harness
+   * starts.
+   */
   trust({ cas }: Harness): void {
     const env = { nowMs: Date.now(), random: systemRandom };
     const serving = issue(

@@ -1,4 +1,4 @@
-/** A custom kind that uses many features: patterns, defaults, lists with keys, and rules. */
+/** The schema of a CronTab's spec. It uses patterns, defaults, lists with keys, and CEL rules. */
 const SPEC = {
   type: "object",
   required: ["cronSpec"],
@@ -36,8 +36,9 @@ const SPEC = {
 };
 
 /**
- * Returns the kind's definition in a group.
- * @param more additional fields of its version
+ * Returns the CustomResourceDefinition of the CronTab kind in an API group.
+ * @param more fields to add to its version, or to override
+ * @param names fields to add to `spec.names`, or to override
  */
 export const crd = (group: string, more: object = {}, names: object = {}) => ({
   apiVersion: "apiextensions.k8s.io/v1",

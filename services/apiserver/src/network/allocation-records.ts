@@ -17,7 +17,7 @@ export interface AllocationRecords {
 }
 
 /**
- * The records of numbers that have no API object, such as node ports. Their keys are
+ * Returns the records of numbers that have no API object, such as node ports. Their keys are
  * `/registry/allocations/<pool>/<number>`.
  */
 export const numberRecords = (pool: string): AllocationRecords => ({

@@ -31,8 +31,8 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
   let highest: number | undefined;
 
   /**
-   * A placeholder record. A dry run writes none, but must still detect duplicates within the
-   * Service.
+   * Returns a placeholder record. A dry run writes none, but must still detect duplicates within
+   * the Service.
    */
   const placeholder = (number: string | number): AuxiliaryWrite => ({
     key: String(number),

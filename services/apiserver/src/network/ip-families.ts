@@ -71,10 +71,10 @@ const familyFields = ({ type, clusterIPs, ipFamilies, ipFamilyPolicy }: Spec) =>
 ];
 
 /**
- * Whether a write leaves the IP families alone. The allocator sees every write, and must not reject
- * such a one, for example of the status, after the cluster has lost a family. A headless Service
- * that gets its first selector counts as changed, because it may then only have the cluster's
- * families.
+ * Returns whether a write leaves the IP families alone. The allocator sees every write, and must
+ * not reject such a one, for example of the status, after the cluster has lost a family. A headless
+ * Service that gets its first selector counts as changed, because it may then only have the
+ * cluster's families.
  */
 export const sameFamilies = (spec: Spec, before: Spec): boolean =>
   jsonEqual(familyFields(spec), familyFields(before)) &&

@@ -25,7 +25,9 @@ interface Kind {
   prefix: string;
   listAllocations(service: KubeObject): string[];
   findOwner(record: KubeObject): string | undefined;
-  /** Whether the API server created the record. A user-created IPAddress is never removed. */
+  /**
+   * Returns whether the API server created the record. A user-created IPAddress is never removed.
+   */
   isManaged(record: KubeObject): boolean;
   claim(ipOrPort: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside">;
   release(ipOrPort: string, owner: string): Promise<AuxiliaryWrite | undefined>;

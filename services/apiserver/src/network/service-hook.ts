@@ -183,7 +183,7 @@ async function allocateAddress(
   return requested;
 }
 
-/** Whether the Service gets the same address or port in this write already. */
+/** Returns whether the Service gets the same address or port in this write already. */
 const isClaimed = (claims: readonly AuxiliaryWrite[], { key }: AuxiliaryWrite): boolean =>
   claims.some((other) => other.key === key);
 

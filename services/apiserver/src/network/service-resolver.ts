@@ -21,7 +21,10 @@ export type ServiceResolver = (service: ServiceReference) => Address;
 
 type Store = Pick<CacheReader, "cache">;
 
-/** The default. Connections then depend on the kube-proxy of the API server's node. */
+/**
+ * Creates the default resolver, which chooses a Service's cluster IP or external name. Connections
+ * to a cluster IP depend on the kube-proxy of the API server's node.
+ */
 export const createClusterIpResolver =
   (store: Store): ServiceResolver =>
   (service) => {

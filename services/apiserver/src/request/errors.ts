@@ -97,8 +97,8 @@ export const noSuchPath = (): ApiError =>
 const BUILT_IN: ReadonlySet<string> = new Set(BUILTIN_RESOURCES.map(({ group }) => group));
 
 /**
- * The error for an unknown resource. Built-in groups return a Status, and others the plain 404 of
- * any unknown path.
+ * Returns the error for an unknown resource. Built-in groups return a Status, and others the plain
+ * 404 of any unknown path.
  */
 export const noSuchResource = (group: string): ApiError =>
   BUILT_IN.has(group)

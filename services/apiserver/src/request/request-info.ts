@@ -106,12 +106,12 @@ function resolveVerb(
   return isTrue(query.get("watch")) ? "watch" : "list";
 }
 
-/** Whether the request may change objects. */
+/** Returns whether the request may change objects. */
 export const isMutating = ({ verb }: Pick<RequestInfo, "verb">): boolean => MUTATING.has(verb);
 
 /**
- * Whether a request is a watch or a stream. These may stay open indefinitely, so
- * they have no timeout and don't count towards limits on concurrent requests.
+ * Returns whether a request is a watch or a stream. These may stay open indefinitely, so they have
+ * no timeout and don't count towards limits on concurrent requests.
  */
 export const isLongRunning = ({
   info,

@@ -148,8 +148,8 @@ export function cachedObject<K extends keyof Kinds>(
 /**
  * Reports changes to the objects of a kind from now on, in the form that controllers use. Existing
  * objects aren't reported.
- * @param only reports a single object. The others aren't even parsed, which matters for kinds with
- *   many objects
+ * @param only limits the reports to one object. The others aren't even parsed, which matters for
+ *   kinds with many objects
  */
 export function cachedChanges<K extends keyof Kinds>(
   store: Pick<CacheReader, "cache">,
@@ -175,7 +175,10 @@ export function cachedChanges<K extends keyof Kinds>(
   };
 }
 
-/** Like cachedChanges, but it first reports each existing object as added. */
+/**
+ * Reports each existing object of a kind as added, and then reports changes as `cachedChanges`
+ * does.
+ */
 export function cachedEvents<K extends keyof Kinds>(
   store: Pick<CacheReader, "cache">,
   resource: K,

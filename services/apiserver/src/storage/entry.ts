@@ -36,7 +36,7 @@ export class Entry {
   }
 
   /**
-   * The parsed object.
+   * Returns the parsed object.
    * @throws ApiError InternalError if the stored value isn't JSON, for example after a change with
    *   etcdctl
    */
@@ -117,7 +117,8 @@ export function entryAt(entry: Entry, revision: number): Entry {
 }
 
 /**
- * Whether two entries are versions of one object, and not of two objects that had the same name.
+ * Returns whether two entries are versions of one object, and not of two objects that had the same
+ * name.
  */
 export function isSameObject(a: Entry, b: Entry): boolean {
   const { uid } = a.object.metadata;

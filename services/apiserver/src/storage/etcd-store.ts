@@ -175,12 +175,12 @@ export class EtcdStore {
     return raceTimeout(this.clock, timeoutMs, read, () => "context deadline exceeded");
   }
 
-  /** Why the caches can't be used at all, or undefined if they can. */
+  /** Returns why the caches can't be used at all, or undefined if they can. */
   get fault(): string | undefined {
     return this.restored?.message ?? (this.loaded ? undefined : "etcd is unavailable");
   }
 
-  /** Why the caches get no changes, or undefined if they do. It only affects /readyz. */
+  /** Returns why the caches get no changes, or undefined if they do. It only affects /readyz. */
   get staleness(): string | undefined {
     const { silenceMs } = this.feed;
     return silenceMs > MAX_SILENCE_MS
@@ -188,7 +188,9 @@ export class EtcdStore {
       : undefined;
   }
 
-  /** The revision that the caches have reached. Lists return it as their resourceVersion. */
+  /**
+   * Returns the revision that the caches have reached. Lists return it as their resourceVersion.
+   */
   get revision(): number {
     return this.feed.revision;
   }
@@ -241,8 +243,8 @@ export class EtcdStore {
   }
 
   /**
-   * Whether the etcd member is considered to have a leader. While it has none, upstream's Cacher is
-   * not ready, and serves no stale reads.
+   * Returns whether the etcd member is considered to have a leader. While it has none, upstream's
+   * Cacher is not ready, and serves no stale reads.
    */
   get hasLeader(): boolean {
     return this.feed.hasLeader;

@@ -62,7 +62,10 @@ export class WatchCache {
   lastRevision: number;
   private readonly maxHistory: number;
 
-  /** @param maxHistory how many changes are kept for clients that reconnect */
+  /**
+   * Creates an empty cache whose history starts at `revision`.
+   * @param maxHistory how many changes are kept for clients that reconnect
+   */
   constructor(revision: number, maxHistory = MAX_HISTORY) {
     this.maxHistory = maxHistory;
     this.forgotten = revision;
@@ -73,7 +76,7 @@ export class WatchCache {
     return this.entries.size;
   }
 
-  /** How many keys are in memory, including the keys of deleted entries. */
+  /** Returns how many keys are in memory, including the keys of deleted entries. */
   get keysHeld(): number {
     return this.keys.length;
   }
@@ -82,7 +85,7 @@ export class WatchCache {
     return this.listeners.size;
   }
 
-  /** The revision up to which the history may lack changes. */
+  /** Returns the revision up to which the history may lack changes. */
   get forgottenRevision(): number {
     return this.forgotten;
   }
@@ -128,7 +131,7 @@ export class WatchCache {
     return count;
   }
 
-  /** Like `scan`, but returns only the entries that an index finds. */
+  /** Returns the entries that an index finds, limited to a prefix and to the keys after `after`. */
   lookUp(lookup: Lookup, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
     const keys = this.indexes.find(lookup).filter((key) => key.startsWith(prefix) && key > after);
@@ -143,7 +146,7 @@ export class WatchCache {
     if (bad.length > 0) throw corrupt(bad);
   }
 
-  /** Like `scan`, but omits what can't be read. */
+  /** Yields the entries under a prefix as `scan` does, but omits those that can't be read. */
   *readable(prefix: string, after = ""): Generator<Entry> {
     const keys = this.sortedKeys();
     for (let i = lowerBound(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
@@ -170,7 +173,7 @@ export class WatchCache {
     this.unreadable.set(key, value);
   }
 
-  /** The values that can't be read, by their keys. */
+  /** Returns the values that can't be read, by their keys. */
   get unreadableValues(): ReadonlyMap<string, Unreadable> {
     return this.unreadable;
   }

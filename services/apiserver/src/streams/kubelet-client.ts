@@ -11,7 +11,7 @@ import { upgradeHeaders } from "./forward.ts";
 const DEFAULT_PORT = 10250;
 /** Idle connections are closed after this time. */
 const IDLE_MS = 90_000;
-/** Only this much of a kubelet's error message is read. */
+/** The maximum number of bytes to read from a kubelet's error message. */
 const MAX_ERROR_BYTES = 10_000;
 
 export interface KubeletConfig extends TlsFiles {

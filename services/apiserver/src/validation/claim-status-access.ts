@@ -94,8 +94,8 @@ function changedDrivers({ devices = [] }: Status, { devices: before = [] }: Stat
 }
 
 /**
- * Whether the user is a service account whose token belongs to a pod on the only node that can use
- * the claim.
+ * Returns whether the user is a service account whose token belongs to a pod on the only node that
+ * can use the claim.
  */
 function isOnClaimNode({ name, extra }: User, { allocation }: Status): boolean {
   const [term, ...others] = allocation?.nodeSelector?.nodeSelectorTerms ?? [];

@@ -180,8 +180,8 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
 const pathSegments = (field: string): string[] => field.match(/\w+/g) ?? [];
 
 /**
- * Whether an error is about this field or one of its parents, such as a list that is too long. Then
- * its content isn't checked.
+ * Returns whether an error is about this field or one of its parents, such as a list that is too
+ * long. Then its content isn't checked.
  */
 function coversField({ type, field }: FieldError, inner: string): boolean {
   const steps = pathSegments(inner);
@@ -192,7 +192,8 @@ function coversField({ type, field }: FieldError, inner: string): boolean {
 }
 
 /**
- * Whether upstream finds an error after it has compiled the expression in the field `expression`.
+ * Returns whether upstream finds an error after it has compiled the expression in the field
+ * `expression`.
  */
 function isLater({ type, field }: FieldError, expression: string): boolean {
   const steps = pathSegments(field);

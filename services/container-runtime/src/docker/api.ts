@@ -106,7 +106,7 @@ export async function ignoreStatuses(call: Promise<unknown>, allowed = [304, 404
 }
 
 /**
- * A rejection handler that turns "not found" into undefined. Any other error, such as a daemon that
+ * Handles a rejection by turning "not found" into undefined. Any other error, such as a daemon that
  * is down, is rethrown.
  */
 export function undefinedIfNotFound(error: unknown): undefined {

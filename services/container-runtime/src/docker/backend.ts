@@ -93,7 +93,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
   };
 }
 
-/** The handler's name, features, version and conditions. */
+/** Returns the runtime handler's name, features, version and conditions. */
 function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits }: DockerContext) {
   return {
     handler: "docker",

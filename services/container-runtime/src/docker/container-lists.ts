@@ -131,9 +131,9 @@ export class ContainerLists {
   }
 
   /**
-   * Whether Docker has sent an OOM event for a container. Its exit and the OOM kill reach Docker as
-   * two events, in any order. If the exit comes first, Docker 20.10 never sets `State.OOMKilled`,
-   * and the event is the only trace.
+   * Returns whether Docker has sent an OOM event for a container. Its exit and the OOM kill reach
+   * Docker as two events, in any order. If the exit comes first, Docker 20.10 never sets
+   * `State.OOMKilled`, and the event is the only trace.
    */
   hasOomEvent(id: string): boolean {
     return this.oomEvents.has(id);

@@ -403,10 +403,10 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean, node: NodeOnHost)
 }
 
 /**
- * Whether a container may have been OOM-killed although Docker doesn't report it yet. Docker learns
- * of the exit and its cause from two events, in any order. The kubelet reads the status only once,
- * so it is worth waiting for the second one. The exit time is no guide: a busy daemon handles both
- * events seconds later.
+ * Returns whether a container may have been OOM-killed although Docker doesn't report it yet.
+ * Docker learns of the exit and its cause from two events, in any order. The kubelet reads the
+ * status only once, so it is worth waiting for the second one. The exit time is no guide: a busy
+ * daemon handles both events seconds later.
  */
 function mayHaveRunOutOfMemory({
   State: state,

@@ -41,7 +41,7 @@ export function readKernelLog(): string[] {
   return records;
 }
 
-/** Whether one of the kernel's records reports an OOM kill in the cgroup of a container. */
+/** Returns whether one of the kernel's records reports an OOM kill in the cgroup of a container. */
 export function reportsOomKill(records: readonly string[], containerId: string): boolean {
   return records.some((record) => {
     const [, ofTask, ofGroup] = OOM_KILL.exec(record) ?? [];

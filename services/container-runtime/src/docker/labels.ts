@@ -57,8 +57,8 @@ export function containerLabels(
 }
 
 /**
- * Whether a container has the label with its configuration. Other tools may set only some of the
- * labels.
+ * Returns whether a container has the label with its configuration. Other tools may set only some
+ * of the labels.
  */
 export function hasCriData(labels: Record<string, string>): boolean {
   return labels[CONFIG]?.startsWith('{"metadata":') ?? false;
@@ -85,8 +85,8 @@ export function getKind(labels: Record<string, string>): Kind | undefined {
 }
 
 /**
- * Whether this node's runtime created a container. All others belong to the user or to other nodes,
- * and must not be touched.
+ * Returns whether this node's runtime created a container. All others belong to the user or to
+ * other nodes, and must not be touched.
  */
 export function isManaged(
   nodeLabels: Record<string, string>,

@@ -271,8 +271,8 @@ export function nameSuffix(context: DockerContext): string {
 }
 
 /**
- * Whether a sandbox is still attached to this node's network. Docker containers survive a node
- * restart, but the node then has a new network namespace.
+ * Returns whether a sandbox is still attached to this node's network. Docker containers survive a
+ * node restart, but the node then has a new network namespace.
  */
 function isAttachedToNode({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
   if (hostNetworkPid !== undefined) {

@@ -109,8 +109,9 @@ async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void
 }
 
 /**
- * Whether a PID reported by the daemon belongs to this container locally too. If the daemon runs on
- * another host, in a VM or in another PID namespace, the same PID may be any process of the user.
+ * Returns whether a PID reported by the daemon belongs to this container locally too. If the daemon
+ * runs on another host, in a VM or in another PID namespace, the same PID may be any process of the
+ * user.
  */
 function isInContainer(pid: number, containerId: string): boolean {
   const hasOwnProc = readStat("self")?.pid === process.pid;

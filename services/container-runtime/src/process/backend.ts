@@ -123,7 +123,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
   };
 }
 
-/** The handler's name, features, version and conditions. */
+/** Returns the runtime handler's name, features, version and conditions. */
 function runtimeInfo({ network, cgroups }: ProcessContext) {
   return {
     handler: "process",

@@ -74,8 +74,8 @@ export function checkExecutable(
 }
 
 /**
- * Whether `path` is an executable file. Returns false on EACCES, so that the PATH search continues,
- * as in execvp(3).
+ * Returns whether `path` is an executable file. Returns false on EACCES, so that the PATH search
+ * continues, as in execvp(3).
  */
 function isExecutableFile(tree: readonly string[], path: string): boolean {
   try {

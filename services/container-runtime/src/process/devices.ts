@@ -36,8 +36,9 @@ export function nodeDevices(): { containerPath: string; hostPath: string }[] {
 }
 
 /**
- * Whether a device file belongs to a loop device that doesn't exist yet. A node has hundreds of
- * files for loop devices that the kernel may create later. Each would cost a container two mounts.
+ * Returns whether a device file belongs to a loop device that doesn't exist yet. A node has
+ * hundreds of files for loop devices that the kernel may create later. Each would cost a container
+ * two mounts.
  */
 const isSpareLoopDevice = (name: string): boolean =>
   /^loop\d+$/.test(name) && !existsSync(`/sys/block/${name}`);

@@ -119,8 +119,9 @@ async function startCommand(
 }
 
 /**
- * Whether there is nothing to confine. crun is avoided then: in the node's PID namespace it would
- * also wait for the daemons that the command starts, which is what such containers are used for.
+ * Returns whether there is nothing to confine. crun is avoided then: in the node's PID namespace it
+ * would also wait for the daemons that the command starts, which is what such containers are used
+ * for.
  */
 const isNodeRoot = ({ security, user }: ProcessInput): boolean =>
   security?.privileged === true &&

@@ -46,7 +46,10 @@ export type GuardedContainer = Pick<ContainerRecord, "config" | "image" | "volum
 export class HostAccessGuard {
   private readonly policyFile: string;
 
-  /** @param policyFile read for each container, because the addons' flags may change */
+  /**
+   * Creates a guard for the policy in a file.
+   * @param policyFile read for each container, because the addons' flags may change
+   */
   constructor(policyFile: string) {
     this.policyFile = policyFile;
   }

@@ -37,7 +37,8 @@ const REPLACEABLE = [
 export const MANAGED = ["/etc/hosts", "/dev/termination-log"];
 
 /**
- * Whether every mount maps a node path to itself, so that the container needs no separate rootfs.
+ * Returns whether every mount maps a node path to itself, so that the container needs no separate
+ * rootfs.
  */
 export function isIdentity(mounts: Mount[]): boolean {
   return mounts.every(
@@ -48,7 +49,8 @@ export function isIdentity(mounts: Mount[]): boolean {
 }
 
 /**
- * Whether a container runs in the node's file system and network, as the cluster's components do.
+ * Returns whether a container runs in the node's file system and network, as the cluster's
+ * components do.
  */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
   return (

@@ -31,7 +31,10 @@ export class OutputPipe {
   private readonly stream: Socket;
   private timer: Timer | undefined;
 
-  /** @param path the file; the pipe next to it exists already */
+  /**
+   * Opens the pipe and the output file, and starts copying.
+   * @param path the file; the pipe next to it exists already
+   */
   constructor(path: string, clock: Clock) {
     this.fd = openSync(getPipePath(path), constants.O_RDONLY | constants.O_NONBLOCK);
     this.file = openSync(path, "a", 0o640);

@@ -212,7 +212,7 @@ function declaredVolumes({ image, config }: ContainerRecord): string[] {
   return [...paths].filter((path) => !taken.includes(path) && isInRootfs(path));
 }
 
-/** Whether a path is below the root, and not in one of the kernel's file systems. */
+/** Returns whether a path is below the root, and not in one of the kernel's file systems. */
 const isInRootfs = (path: string): boolean => !/^\/(proc|sys|dev)?(\/|$)/.test(path);
 
 /**

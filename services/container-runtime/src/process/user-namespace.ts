@@ -5,7 +5,7 @@ import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { IdRange } from "./spec/input.ts";
 
-/** Whether pods can have user namespaces. Linux 5.19 added ID-mapped overlayfs layers. */
+/** Returns whether pods can have user namespaces. Linux 5.19 added ID-mapped overlayfs layers. */
 export function supportsUserNamespaces(kernel = release()): boolean {
   return !inUserNamespace() && kernelAtLeast(5, 19, kernel);
 }

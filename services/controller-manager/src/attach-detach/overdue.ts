@@ -20,7 +20,7 @@ export class OverdueAttachments {
     this.clock = clock;
   }
 
-  /** Whether pods wait for a driver. */
+  /** Returns whether pods wait for a driver. */
   get isWaiting(): boolean {
     return this.since.size > 0;
   }

@@ -30,7 +30,7 @@ export interface ClusterView {
   volume(name: string): Stored<PersistentVolume> | undefined;
   driver(name: string): CSIDriver | undefined;
   hasDriver(node: string, driver: string): boolean;
-  /** Whether `attachments` has all that were created for this volume. */
+  /** Returns whether `attachments` has all that were created for this volume. */
   isCurrent(volume: string): boolean;
 }
 
@@ -193,7 +193,7 @@ export function planNodeStatuses(
 }
 
 /**
- * Whether the volume must stay attached because the node's status reports it as in use. The
+ * Returns whether the volume must stay attached because the node's status reports it as in use. The
  * out-of-service taint asserts that the node is powered off, so nothing can write to the volume any
  * more (KEP-2268). A ready node is never force-detached, because it may still be writing.
  */

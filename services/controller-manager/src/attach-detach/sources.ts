@@ -90,8 +90,8 @@ export class AttachmentSources {
   }
 
   /**
-   * Whether there is anything to attach or detach. Most clusters have no such volumes, and needn't
-   * search through all pods.
+   * Returns whether there is anything to attach or detach. Most clusters have no such volumes, and
+   * needn't search through all pods.
    */
   isUsed(): boolean {
     const { attachments, nodes, volumes } = this;

@@ -30,8 +30,8 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
 }
 
 /**
- * Whether a CSR can be deleted. The requester has an hour to fetch the result. An approver or a
- * signer has a day to act.
+ * Returns whether a CSR can be deleted. The requester has an hour to fetch the result. An approver
+ * or a signer has a day to act.
  */
 function isObsolete({ metadata, status }: CertificateSigningRequest, nowMs: number): boolean {
   const { conditions = [], certificate } = status ?? {};

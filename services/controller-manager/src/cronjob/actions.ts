@@ -110,8 +110,8 @@ export class CronJobActions {
   }
 
   /**
-   * The Job exists already: this manager created it before a crash, or another one did. If it
-   * belongs to this CronJob, it only has to be added to the status.
+   * Adds a Job that already exists to the CronJob's status, if it belongs to this CronJob. Either
+   * this manager created the Job before a crash, or another manager did.
    */
   private async adopt(
     cronJob: Stored<CronJob>,

@@ -3,7 +3,7 @@ import { Backoff, type Clock, type Random } from "@flotilla/base";
 import { targetNode } from "./template.ts";
 
 const RETRY = { initialMs: 1_000, maxMs: 15 * 60_000 };
-/** As in upstream's flowcontrol.Backoff, the backoff is reset after this long. */
+/** The time after which the backoff is reset, as in upstream's flowcontrol.Backoff. */
 const BACKOFF_RESET_MS = 2 * RETRY.maxMs;
 
 /**
@@ -20,7 +20,7 @@ export class FailedPodsBackoff {
     this.backoff = new Backoff(RETRY, random);
   }
 
-  /** The number of tracked keys. */
+  /** Returns the number of tracked keys. */
   get size(): number {
     return this.notBeforeMs.size;
   }

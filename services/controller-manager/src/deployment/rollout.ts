@@ -65,7 +65,8 @@ export class Rollout {
   }
 
   /**
-   * The number of pods that may be unavailable. It never exceeds the desired number of replicas.
+   * Returns the number of pods that may be unavailable. It never exceeds the desired number of
+   * replicas.
    */
   get maxUnavailable(): number {
     return this.desired === 0 ? 0 : Math.min(this.fenceposts.unavailable, this.desired);
@@ -131,7 +132,10 @@ export class Rollout {
     };
   }
 
-  /** Whether the Deployment's spec.replicas has changed since its ReplicaSets were last scaled. */
+  /**
+   * Returns whether the Deployment's spec.replicas has changed since its ReplicaSets were last
+   * scaled.
+   */
   isScaling(): boolean {
     return this.allSets
       .filter((set) => getReplicas(set) > 0)
@@ -143,8 +147,8 @@ export class Rollout {
 }
 
 /**
- * Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this
- * controller adds, is ignored.
+ * Returns whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which
+ * this controller adds, is ignored.
  */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
   const has = withoutHash(set);

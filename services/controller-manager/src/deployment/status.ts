@@ -13,7 +13,7 @@ type Conditions = StatusCondition[];
 
 export const NEW_SET_AVAILABLE = "NewReplicaSetAvailable";
 export const TIMED_OUT = "ProgressDeadlineExceeded";
-/** With this value (math.MaxInt32), there is no deadline. */
+/** The value of progressDeadlineSeconds (math.MaxInt32) that means that there is no deadline. */
 const NO_DEADLINE = 2_147_483_647;
 
 /**
@@ -58,7 +58,7 @@ export function calculateStatus(rollout: Rollout, conditions: Conditions): Deplo
   } as DeploymentStatus;
 }
 
-/** Whether all pods have the current template and are available. */
+/** Returns whether all pods have the current template and are available. */
 export function isComplete(
   rollout: Rollout,
   status: DeploymentStatus | undefined = rollout.deployment.status,

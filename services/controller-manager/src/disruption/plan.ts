@@ -25,8 +25,8 @@ export interface BudgetPlan {
 }
 
 /**
- * Whether the number of expected pods is needed. This is so for percentages and for maxUnavailable,
- * but not for an absolute minAvailable.
+ * Returns whether the number of expected pods is needed. This is so for percentages and for
+ * maxUnavailable, but not for an absolute minAvailable.
  */
 export function needsScale({ spec }: PodDisruptionBudget): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === "string";

@@ -40,7 +40,7 @@ function waitingOwners(graph: DependencyGraph, item: Item | undefined): string[]
   });
 }
 
-/** Whether an owner is missing or being deleted in the foreground. */
+/** Returns whether an owner is missing or being deleted in the foreground. */
 const mayBeGarbage = (graph: DependencyGraph, item: Item): boolean =>
   !item.deleting &&
   item.owners.some((ref) => {

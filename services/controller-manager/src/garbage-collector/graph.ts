@@ -37,24 +37,25 @@ export function toGraphItem(type: ResourceType<KubeObject>, object: Stored): Ite
 }
 
 /**
- * Whether the item is being deleted but must wait until its dependents are gone (foreground
+ * Returns whether the item is being deleted but must wait until its dependents are gone (foreground
  * deletion).
  */
 export const waitsForDependents = (item: Item): boolean =>
   item.deleting && item.finalizers.includes(FOREGROUND);
 /**
- * Whether the item is being deleted but its dependents must be orphaned first (orphan deletion).
+ * Returns whether the item is being deleted but its dependents must be orphaned first (orphan
+ * deletion).
  */
 export const waitsForOrphaning = (item: Item): boolean =>
   item.deleting && item.finalizers.includes(ORPHAN);
 
-/** Whether the owner is in a namespace where this dependent must not refer to it. */
+/** Returns whether the owner is in a namespace where this dependent must not refer to it. */
 export const isCrossNamespace = (dependent: Item, owner: Item): boolean =>
   owner.namespace !== undefined && owner.namespace !== dependent.namespace;
 
 /**
- * Whether a dependent's reference resolves to this owner. The same uid isn't enough, because an
- * owner is looked up by kind and name, in the namespace of the dependent.
+ * Returns whether a dependent's reference resolves to this owner. The same uid isn't enough,
+ * because an owner is looked up by kind and name, in the namespace of the dependent.
  */
 export const resolvesTo = (ref: OwnerReference, dependent: Item, owner: Item): boolean =>
   ref.uid === owner.uid &&
@@ -62,7 +63,7 @@ export const resolvesTo = (ref: OwnerReference, dependent: Item, owner: Item): b
   isOfType(ref, owner.type) &&
   !isCrossNamespace(dependent, owner);
 
-/** Whether the owner must not be deleted before this dependent. */
+/** Returns whether the owner must not be deleted before this dependent. */
 export const isBlockedBy = (dependent: Item, owner: Item): boolean =>
   dependent.owners.some(
     (ref) => ref.blockOwnerDeletion === true && resolvesTo(ref, dependent, owner),

@@ -73,8 +73,8 @@ export function startAutoscalerController(
     );
 
   /**
-   * The status of a busy target often changes while its metrics are read, which makes the scale
-   * outdated.
+   * Sets the target's replica count, and retries with a fresh scale after a conflict. The status of
+   * a busy target often changes while its metrics are read, which makes the scale outdated.
    */
   async function setReplicas(
     { type, scale }: Target,

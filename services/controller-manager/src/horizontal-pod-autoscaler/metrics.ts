@@ -188,8 +188,8 @@ export class MetricsSource {
 const NO_RESOURCE = "the server could not find the requested resource";
 
 /**
- * Whether nothing serves the path. An adapter that only lacks a metric responds with its own
- * message.
+ * Returns whether nothing serves the path. An adapter that only lacks a metric responds with its
+ * own message.
  */
 const isUnserved = (error: unknown): boolean =>
   isNotFound(error) && ["404 page not found", NO_RESOURCE].includes((error as Error).message);

@@ -27,7 +27,8 @@ export interface NormalizedReplicas {
 }
 
 /**
- * Without a behavior, one step may double the replica count or reach this one, whichever is more.
+ * The replica count that one step may always reach if the HPA has no behavior. A step may double
+ * the count instead, if that is more.
  */
 const MIN_GROWTH = 4;
 /** The longest stabilization window and the longest policy period that validation allows. */

@@ -12,7 +12,7 @@ export const isFinished = ({ status }: Job): boolean =>
     (each) => (each.type === "Complete" || each.type === "Failed") && each.status === "True",
   );
 
-/** Whether another controller manages this Job (KEP-4368). Then we must not change it. */
+/** Returns whether another controller manages this Job (KEP-4368). Then we must not change it. */
 export const isManagedElsewhere = ({ spec }: Job): boolean =>
   (spec?.managedBy ?? JOB_CONTROLLER_NAME) !== JOB_CONTROLLER_NAME;
 

@@ -18,8 +18,8 @@ export class IndexSet {
   }
 
   /**
-   * Ignores invalid parts, and indexes that are not below `completions` because the Job was scaled
-   * down.
+   * Parses a list of indexes and intervals, such as "1,3-5". Ignores invalid parts, and indexes
+   * that are not below `completions` because the Job was scaled down.
    */
   static parse(text: string | undefined, completions: number): IndexSet {
     const intervals: Interval[] = [];

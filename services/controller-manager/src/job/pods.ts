@@ -20,8 +20,8 @@ export const isTracked = (pod: Pod): boolean =>
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === "Indexed";
 
 /**
- * Whether terminating pods are replaced only once they are terminal. Users can request this, and a
- * failure policy implies it, because it needs the exit codes.
+ * Returns whether terminating pods are replaced only once they are terminal. Users can request
+ * this, and a failure policy implies it, because it needs the exit codes.
  */
 export const replacesOnlyFailed = ({ spec }: Job): boolean =>
   spec?.podReplacementPolicy === "Failed" || spec?.podFailurePolicy !== undefined;
@@ -30,8 +30,8 @@ export const isTerminatingActive = (pod: Pod): boolean =>
   isPodTerminating(pod) && !isPodTerminal(pod);
 
 /**
- * Whether a pod counts as failed. A deleted pod may vanish without reaching the phase Failed, so
- * normally its deletion already counts.
+ * Returns whether a pod counts as failed. A deleted pod may vanish without reaching the phase
+ * Failed, so normally its deletion already counts.
  */
 export function isFailed(pod: Pod, job: Job): boolean {
   return pod.status?.phase === "Failed" || (isTerminatingActive(pod) && !replacesOnlyFailed(job));

@@ -86,8 +86,8 @@ function indexCounts({ indexed, succeededIndexes, failedIndexes }: JobView): Par
 }
 
 /**
- * Whether the pod may lose its finalizer. A failed pod must stay until its successor has been
- * created, which inherits its number of failures.
+ * Returns whether the pod may lose its finalizer. A failed pod must stay until its successor has
+ * been created, which inherits its number of failures.
  */
 function isRemovable(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
   if (view.job.metadata.deletionTimestamp || outcome || pod.status?.phase === "Succeeded") {
@@ -99,7 +99,7 @@ function isRemovable(view: JobView, pod: Pod, outcome: Outcome | undefined): boo
   );
 }
 
-/** Whether the pod counts as failed. If the whole Job fails, its remaining pods do, too. */
+/** Returns whether the pod counts as failed. If the whole Job fails, its remaining pods do, too. */
 function countsAsFailed(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
   if (view.indexed && view.indexOf(pod) === undefined) return false;
   return (

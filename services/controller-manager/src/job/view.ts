@@ -106,7 +106,7 @@ export class JobView {
     return !this.indexed || this.indexOf(pod) !== undefined;
   }
 
-  /** Whether the pod's index has now failed permanently. */
+  /** Returns whether the pod's index has now failed permanently. */
   private failsIndex(pod: Pod): boolean {
     const { action, counts } = matchPodFailurePolicy(this.job, pod);
     const limit = this.job.spec.backoffLimitPerIndex;

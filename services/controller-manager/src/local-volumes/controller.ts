@@ -5,9 +5,9 @@ import { startProvisioning } from "./provision-loop.ts";
 import { startRemoval } from "./removal-loop.ts";
 
 /**
- * The provisioner for the cluster's own StorageClass. Each volume is a directory on the node that
- * the scheduler has selected. The kubelet creates it when the first pod mounts it, and a helper pod
- * deletes it after the claim has been deleted.
+ * Starts the provisioner for the cluster's own StorageClass. Each volume is a directory on the node
+ * that the scheduler has selected. The kubelet creates it when the first pod mounts it, and a
+ * helper pod deletes it after the claim has been deleted.
  */
 export function startLocalVolumeProvisioner(
   context: Needs<"client" | "informers" | "recorder">,

@@ -31,8 +31,8 @@ interface Parameters {
   /** Image that contains `rm`, for the pod that deletes the directory. */
   helperImage?: string;
   /**
-   * With "ext4", the kubelet creates a file system of the claim's size in the directory, which
-   * needs loop devices on the node.
+   * The volume's file system type. With "ext4", the kubelet creates a file system of the claim's
+   * size in the directory, which needs loop devices on the node.
    */
   fsType?: string;
 }

@@ -54,7 +54,9 @@ export function decideEviction(
   return token === true ? now(desired) : { taint: "keep", waitMs: token };
 }
 
-/** Whether one of these taints evicts pods because their node is not ready or unreachable. */
+/**
+ * Returns whether one of these taints evicts pods because their node is not ready or unreachable.
+ */
 export const hasEvictionTaint = (taints: readonly Taint[] = []): boolean =>
   taints.some(
     ({ key, effect }) => effect === "NoExecute" && (key === NOT_READY || key === UNREACHABLE),

@@ -92,8 +92,8 @@ export function withUser(claim: ResourceClaim, pod: Pod): ResourceClaim | undefi
 }
 
 /**
- * Whether a pod will never run again. One that is deleted before it has a node gets no final phase
- * from a kubelet.
+ * Returns whether a pod will never run again. One that is deleted before it has a node gets no
+ * final phase from a kubelet.
  */
 const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec?.nodeName);

@@ -97,7 +97,8 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
 }
 
 /**
- * Whether the claim has been marked as not needed. The pod's status then lists it without a name.
+ * Returns whether the claim has been marked as not needed. The pod's status then lists it without a
+ * name.
  */
 const isUnneeded = ({ status }: Pod, entry: string): boolean =>
   status?.resourceClaimStatuses?.some(

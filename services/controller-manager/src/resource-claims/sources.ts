@@ -17,7 +17,7 @@ export interface ClaimSources {
   templates: Informer<ResourceClaimTemplate>;
 }
 
-/** Whether the pod uses claims, so that its changes concern this controller. */
+/** Returns whether the pod uses claims, so that its changes concern this controller. */
 export const usesClaims = ({ spec, status }: Pod): boolean =>
   (spec?.resourceClaims?.length ?? 0) > 0 || status?.extendedResourceClaimStatus !== undefined;
 

@@ -93,7 +93,7 @@ export function startResourceQuotaController(
   });
 }
 
-/** Whether the object may use less after this update. */
+/** Returns whether the object may use less after this update. */
 function releases(
   type: { resource: string; group: string },
   object: KubeObject,

@@ -81,7 +81,7 @@ export function compareStatus({ status }: ResourceQuota, desired: QuotaStatus): 
   return less ? "less" : "other";
 }
 
-/** Whether admission has charged an object, which a count may not include yet. */
+/** Returns whether admission has charged an object, which a count may not include yet. */
 export function grew(now: ResourceQuota, before: ResourceQuota): boolean {
   const was = before.status?.used ?? {};
   return Object.entries(now.status?.used ?? {}).some(

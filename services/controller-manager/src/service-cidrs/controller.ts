@@ -12,8 +12,8 @@ import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 
 const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 /**
- * After this time every API server has seen the deletion, and allocates no more addresses from the
- * CIDR.
+ * The time after which every API server has seen a ServiceCIDR's deletion, and allocates no more
+ * addresses from it.
  */
 const GRACE_MS = 10_000;
 
@@ -90,7 +90,7 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
   metadata: { ...range.metadata, finalizers },
 });
 
-/** Whether a Service has an address from this ServiceCIDR that is in no other one. */
+/** Returns whether a Service has an address from this ServiceCIDR that is in no other one. */
 function isNeeded(
   range: ServiceCIDR,
   all: readonly ServiceCIDR[],

@@ -22,7 +22,7 @@ const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const MANAGER = "endpoint-controller";
 
-/** Whether this controller has written these Endpoints, and not a user. */
+/** Returns whether this controller has written these Endpoints, and not a user. */
 export const isManaged = ({ metadata }: Endpoints): boolean =>
   metadata.labels?.[MANAGED_BY] === MANAGER;
 

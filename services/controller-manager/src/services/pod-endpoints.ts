@@ -9,8 +9,8 @@ export interface PortView {
 }
 
 /**
- * Whether clients may get the pod's address. Terminating pods are only included if the caller marks
- * them as such.
+ * Returns whether clients may get the pod's address. Terminating pods are only included if the
+ * caller marks them as such.
  */
 export function hasAddress(
   pod: Pod,
@@ -72,8 +72,8 @@ function targetPort(pod: Pod, target: number | string, protocol: string): number
 export const isHeadless = (service: Service): boolean => service.spec?.clusterIP === "None";
 
 /**
- * Whether this controller manages the service's endpoints. That requires a selector and a type
- * other than ExternalName.
+ * Returns whether this controller manages the service's endpoints. That requires a selector and a
+ * type other than ExternalName.
  */
 export function isSelecting(service: Service): boolean {
   return (

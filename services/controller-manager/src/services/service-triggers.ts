@@ -35,7 +35,7 @@ export function watchServices(
   controller.watch(pods, selecting, { changed: affectsEndpoints });
 }
 
-/** Whether an update of the pod can change endpoints. Most status updates can't. */
+/** Returns whether an update of the pod can change endpoints. Most status updates can't. */
 function affectsEndpoints(pod: Pod, old: Pod): boolean {
   const relevantFields = (p: Pod) => [
     p.metadata.labels,

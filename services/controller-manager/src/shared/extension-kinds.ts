@@ -20,7 +20,10 @@ export class ExtensionKinds extends DynamicTypes {
   /** Resolves after the first discovery. */
   readonly discovered: Promise<void>;
 
-  /** @param controller the name of the controller that uses these kinds, for metrics */
+  /**
+   * Starts a reconciler that discovers the kinds of the registered APIServices.
+   * @param controller the name of the controller that uses these kinds, for metrics
+   */
   constructor(context: Needs<"informers" | "readPath">, controller: string) {
     super();
     const services = context.informers.informer(APIServices);

@@ -22,7 +22,7 @@ export const controllerIndex = {
 export const listOwned = <T>(lister: Lister<T>, owner: Owner): Stored<T>[] =>
   owner.uid ? lister.byIndex("controller", toKey(owner)) : [];
 
-/** Like `listOwned`, and also returns the objects that the owner could adopt. */
+/** Returns the objects that the owner controls, followed by the orphans that it could adopt. */
 export function ownedOrOrphaned<T>(lister: Lister<T>, owner: Owner): Stored<T>[] {
   const orphans = lister.byIndex("controller", toKey({ namespace: owner.namespace }));
   return [...listOwned(lister, owner), ...orphans];

@@ -47,7 +47,10 @@ export class PodControl {
   private readonly pods: Informer<Pod>;
   private readonly expectations: ControllerExpectations;
 
-  /** @param type the kind of the owners */
+  /**
+   * Starts observing `pods`, to track which creations and deletions the cache shows.
+   * @param type the kind of the owners
+   */
   constructor(
     { client, clock, recorder }: { client: ApiClient; clock: Clock; recorder: EventRecorder },
     type: ResourceType<unknown>,
@@ -61,9 +64,9 @@ export class PodControl {
   }
 
   /**
-   * Whether the expectations are satisfied: the cache shows all pods that were created and deleted.
-   * If not, these steps must not be repeated. Call this before listing the pods. Otherwise a new
-   * pod may reach the cache in between, and the result is true for a list that lacks it.
+   * Returns whether the expectations are satisfied: the cache shows all pods that were created and
+   * deleted. If not, these steps must not be repeated. Call this before listing the pods. Otherwise
+   * a new pod may reach the cache in between, and the result is true for a list that lacks it.
    */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);

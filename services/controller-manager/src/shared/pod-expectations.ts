@@ -49,8 +49,8 @@ export function observePods(
 }
 
 /**
- * Whether the cache shows that a pod was deleted. If so, its deletion event has already been
- * delivered and must not be expected.
+ * Returns whether the cache shows that a pod was deleted. If so, its deletion event has already
+ * been delivered and must not be expected.
  */
 export function showsDeletion(
   pods: Informer<Pod>,

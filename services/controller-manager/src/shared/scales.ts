@@ -23,7 +23,7 @@ export class Scales {
     this.custom = new CustomTypes(context);
   }
 
-  /** The informer that must be synced before `findResourceType` knows the custom kinds. */
+  /** Returns the informer that must be synced before `findResourceType` knows the custom kinds. */
   get informer(): CustomTypes["informer"] {
     return this.custom.informer;
   }
@@ -54,8 +54,8 @@ export class Scales {
   }
 
   /**
-   * Whether the kind has no scale subresource. Reading a scale fails with NotFound both then and if
-   * the object is missing, so this checks whether the object exists.
+   * Returns whether the kind has no scale subresource. Reading a scale fails with NotFound both
+   * then and if the object is missing, so this checks whether the object exists.
    */
   async hasNone(type: ResourceType<unknown>, namespace: string, name: string): Promise<boolean> {
     return this.client.get(type, name, { namespace }).then(

@@ -13,14 +13,14 @@ import type { Reconciler } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "./disruption.ts";
 
-/** Whether and when a pod must be deleted, in milliseconds since the epoch. */
+/** The decision whether to evict a pod. `atMs` is in milliseconds since the epoch. */
 export type Eviction = { kind: "stay" } | { kind: "evict"; atMs: number };
 
 /**
- * Returns when the first NoExecute taint has been there for longer than it is tolerated. This is
+ * Returns the earliest time at which the toleration of one of the NoExecute taints expires. This is
  * `-Infinity` if a taint isn't tolerated at all, and `Infinity` if all are tolerated without a
  * limit.
- * @param since returns when the time of a toleration began
+ * @param since returns the time from which `tolerationSeconds` counts for a taint
  */
 export function toleratedUntil(
   taints: readonly Taint[],
@@ -47,7 +47,8 @@ export interface EvictionOptions {
   /** Informers that `plan` reads, besides the pod informer. */
   reads: InformerSync[];
   /**
-   * Decides about a pod, or returns undefined if there is nothing to decide about.
+   * Decides whether and when to evict a pod. Returning undefined drops a pending eviction without
+   * recording an event.
    * @param sinceMs when the pod began to wait for its eviction, or now
    */
   plan(pod: Stored<Pod>, sinceMs: number): Eviction | undefined;

@@ -10,7 +10,8 @@ export async function tolerateNotFound(write: Promise<unknown>): Promise<void> {
 }
 
 /**
- * Ignores that the object is gone or has changed meanwhile. A change leads to a new check anyway.
+ * Awaits an API call, and ignores NotFound and Conflict errors. A change of the object leads to a
+ * new check anyway.
  */
 export async function tolerateNotFoundOrConflict(call: Promise<unknown>): Promise<void> {
   await call.catch((error) => {

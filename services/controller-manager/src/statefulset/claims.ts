@@ -74,7 +74,10 @@ function ownerByPolicy(set: StatefulSet, pod: Pod): OwnerReference | undefined {
   return whenDeleted === "Delete" ? controllerRef(StatefulSets, set) : undefined;
 }
 
-/** Whether something else controls the claim. The retention policy is then not applied to it. */
+/**
+ * Returns whether something else controls the claim. The retention policy is then not applied to
+ * it.
+ */
 export function hasForeignController(
   set: StatefulSet,
   pod: Pod,
@@ -86,8 +89,8 @@ export function hasForeignController(
 }
 
 /**
- * Whether an earlier object with the same name owns the claim. The claim will be deleted with that
- * object, so a new pod must not use it.
+ * Returns whether an earlier object with the same name owns the claim. The claim will be deleted
+ * with that object, so a new pod must not use it.
  */
 export function isStale(
   claim: PersistentVolumeClaim,

@@ -27,7 +27,7 @@ export const isMember = (set: StatefulSet, pod: Stored<Pod>): boolean =>
 
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0;
 
-/** Whether the StatefulSet should have a pod with this ordinal. */
+/** Returns whether the StatefulSet should have a pod with this ordinal. */
 export function isInOrdinalRange(set: StatefulSet, ordinal: number): boolean {
   const start = startOrdinal(set);
   return ordinal >= start && ordinal < start + (set.spec?.replicas ?? 1);

@@ -39,8 +39,8 @@ export class StatefulPodControl {
   }
 
   /**
-   * Whether the cache shows all earlier steps. If it doesn't, they must not be repeated. Call this
-   * before listing the pods.
+   * Returns whether the cache shows all earlier steps. If it doesn't, they must not be repeated.
+   * Call this before listing the pods.
    */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);

@@ -21,8 +21,8 @@ export function listClaims(pod: Pod): string[] {
 }
 
 /**
- * Whether a pod blocks the deletion of a claim. It does from when it is scheduled until it is
- * removed, even if it is terminal. But the claim of an ephemeral volume may be deleted once the
+ * Returns whether a pod blocks the deletion of a claim. It does from when it is scheduled until it
+ * is removed, even if it is terminal. But the claim of an ephemeral volume may be deleted once the
  * kubelet has shut the pod down, because foreground deletion keeps the pod until its claim is gone.
  * The two would deadlock otherwise.
  */

@@ -69,7 +69,7 @@ export class Access {
     throw rpcError("invalidAuthToken");
   }
 
-  /** Does the same as `run`, but returns a promise. */
+  /** Resolves to the caller's identity. This is the promise form of `run`. */
   identify(call: Caller): Promise<AuthInfo> {
     return new Promise((resolve) => this.run(call, resolve));
   }
@@ -104,8 +104,8 @@ export class Access {
   }
 
   /**
-   * Whether the log entry that issued the token has not been applied here yet. JSON Web Tokens have
-   * no such entry.
+   * Returns whether the log entry that issued the token has not been applied here yet. JSON Web
+   * Tokens have no such entry.
    */
   private isAhead(token: string): boolean {
     const { stateMachine, tokens } = this.options;

@@ -72,7 +72,7 @@ export function propose(
 }
 
 /**
- * Does the same as `propose`, but returns a promise.
+ * Proposes a command and resolves to its result. This is the promise form of `propose`.
  * @throws RpcError
  */
 export const proposeAsync = (

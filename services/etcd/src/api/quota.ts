@@ -4,9 +4,9 @@ import { NOSPACE } from "../node/state-machine.ts";
 import type { ApiContext } from "./context.ts";
 
 /**
- * Whether a write fits the backend quota. If not, the call fails, and the first such call raises
- * the NOSPACE alarm. As in etcd, all members then reject writes until the alarm is disarmed. The
- * call fails only once the alarm is set, so a client that gets the error also sees the alarm.
+ * Returns whether a write fits the backend quota. If not, the call fails, and the first such call
+ * raises the NOSPACE alarm. As in etcd, all members then reject writes until the alarm is disarmed.
+ * The call fails only once the alarm is set, so a client that gets the error also sees the alarm.
  * @throws RpcError if the alarm is already set
  */
 export function checkQuota(c: ApiContext, call: UnaryCall, requestBytes: number): boolean {

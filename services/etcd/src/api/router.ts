@@ -103,7 +103,10 @@ export class ClientRouter extends Router {
   }
 }
 
-/** Whether a learner may serve this call: its own status, health checks and serializable reads. */
+/**
+ * Returns whether a learner may serve this call: its own status, health checks and serializable
+ * reads.
+ */
 function isForLearners(path: string, request: Buffer): boolean {
   if (path === RANGE) return toRangeCommand(request).serializable;
   return path === STATUS || path.startsWith(HEALTH);

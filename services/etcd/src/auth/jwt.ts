@@ -84,8 +84,8 @@ export class JwtTokens {
   }
 
   /**
-   * Resolves to undefined if the token is invalid. Concurrent calls for a token share a promise, so
-   * requests keep their order.
+   * Verifies a token, and resolves to its user, or to undefined if it is invalid. Concurrent calls
+   * for a token share a promise, so requests keep their order.
    * @throws RpcError if too many verifications are pending
    */
   verify(token: string): Promise<AuthInfo | undefined> {

@@ -40,7 +40,7 @@ function toInterval({ key, end }: KeyRange): Interval {
   return { from: key, end: end === NO_END ? undefined : end };
 }
 
-/** Whether the interval end `a` is before `b`. Undefined means unbounded. */
+/** Returns whether the interval end `a` is before `b`. Undefined means unbounded. */
 const endsBefore = (a: Bytes | undefined, b: Bytes | undefined) =>
   a !== undefined && (b === undefined || a < b);
 

@@ -69,8 +69,8 @@ export class GatewayCall implements CallStream {
   }
 
   /**
-   * Called when the client has sent everything. If it sent no request at all, the method gets an
-   * empty one.
+   * Ends the request stream after the client has sent everything. If it sent no request at all, the
+   * method gets an empty one.
    */
   receivedAll(): void {
     this.guarded(() => {

@@ -12,7 +12,10 @@ export class JsonSplitter {
   private readonly decoder = new TextDecoder();
   private readonly maxChars: number;
 
-  /** @param maxChars the length of the longest object that is accepted */
+  /**
+   * Creates a splitter for one body.
+   * @param maxChars the length of the longest object that is accepted
+   */
   constructor(maxChars: number) {
     this.maxChars = maxChars;
   }
@@ -65,7 +68,7 @@ export class JsonSplitter {
   }
 
   /**
-   * Called at the end of the body.
+   * Checks that the body has ended between two objects.
    * @throws RpcError if the last object is incomplete
    */
   end(): void {

@@ -48,7 +48,7 @@ export async function leaseTimes(replica: Replica, id: string, clock: Clock): Pr
     : { ttlSeconds: -1, grantedSeconds: 0 };
 }
 
-/** On the leader, proposes to revoke every lease that has expired. */
+/** Proposes to revoke every lease that has expired, while this member is the leader. */
 export class LeaseExpiry {
   private readonly replica: Replica;
   private checkedMs: number;

@@ -49,6 +49,7 @@ export class Proposals {
   private next: number;
 
   /**
+   * Creates an empty tracker for the proposals of the member `self`.
    * @param boot differs on each start of the member, so that entries of an earlier run aren't
    *   mistaken for new ones
    */
@@ -144,8 +145,8 @@ export class Proposals {
   }
 
   /**
-   * Called when the first entry of `term` is applied. Proposals of earlier terms that are still
-   * unapplied are lost, so they are requeued.
+   * Requeues the unapplied proposals of terms before `term`, which are lost. Call it when the first
+   * entry of `term` is applied.
    */
   termStarted(term: number): void {
     for (const p of this.waiting.values()) {
@@ -156,8 +157,8 @@ export class Proposals {
   }
 
   /**
-   * Called when a snapshot has replaced the entries up to `term`. It may or may not contain the
-   * proposals that were sent by then, so they aren't retried, and their clients get an
+   * Fails the proposals that were sent up to `term`, after a snapshot has replaced those entries.
+   * The snapshot may or may not contain them, so they aren't retried, and their clients get an
    * indeterminate error.
    */
   snapshotInstalled(term: number): void {

@@ -45,7 +45,7 @@ export class Reads {
     this.queue = [];
   }
 
-  /** Called when Raft has confirmed the read index of a round. */
+  /** Records that Raft has confirmed the read index of a round. */
   indexed(id: number, index: number): void {
     if (this.round?.id !== id) return;
     this.confirmed.push({ index, reads: this.round.reads });

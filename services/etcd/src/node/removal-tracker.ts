@@ -35,7 +35,7 @@ export class RemovalTracker {
     this.onExit = onExit;
   }
 
-  /** Called when this member has applied its own removal. */
+  /** Records that this member has applied its own removal, and starts the timeout for its exit. */
   removed(): void {
     if (this.state !== "member") return;
     this.state = "removed";
@@ -43,7 +43,7 @@ export class RemovalTracker {
     this.check();
   }
 
-  /** Called when the member `by` rejects this one as removed. */
+  /** Records that the member `by` has rejected this one as removed. */
   rejectedBy(by: NodeId): void {
     this.informed.add(by);
     // The id of a removed member is never reused, so a single rejection is conclusive.

@@ -169,8 +169,9 @@ export class Replica {
   }
 
   /**
-   * Like `propose`, but only while this member is the leader. The command is never forwarded to a
-   * later leader, where a client may have renewed a lease that seems expired here.
+   * Proposes a command as `propose` does, but only while this member is the leader. The command is
+   * never forwarded to a later leader, where a client may have renewed a lease that seems expired
+   * here.
    */
   proposeAsLeader(
     kind: CommandKind,
@@ -271,7 +272,9 @@ export class Replica {
     if (this.deps.ticker.wasLate()) this.node.dropLease();
   }
 
-  /** Whether the leader is reachable. If not, forwarded proposals and reads would be lost. */
+  /**
+   * Returns whether the leader is reachable. If not, forwarded proposals and reads would be lost.
+   */
   private isLeaderReachable(): boolean {
     return this.node.role === "leader" || this.deps.peers.isUp(this.node.leader);
   }

@@ -9,8 +9,7 @@ import { SnapshotImporter } from "./snapshot.ts";
  */
 const KEPT = 2;
 /**
- * Only files with these names are ours. Others, such as a manual backup, are neither read nor
- * removed.
+ * The names of snapshot files. Other files, such as a manual backup, are neither read nor removed.
  */
 const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
 const TEMP_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;

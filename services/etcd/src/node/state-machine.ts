@@ -106,6 +106,7 @@ export class StateMachine {
   readonly values: SlabFile | undefined;
 
   /**
+   * Creates a state machine with no keys and no leases.
    * @param minTtlSeconds the minimum lease TTL in seconds
    * @param values the file for values that don't fit into memory
    */
@@ -290,8 +291,8 @@ export class StateMachine {
 }
 
 /**
- * Whether a transaction may need space. Those that only read and delete are allowed while there is
- * none.
+ * Returns whether a transaction may need space. Those that only read and delete are allowed while
+ * there is none.
  */
 export function writesValues(op: TxnOp): boolean {
   return [...op.success, ...op.failure].some(

@@ -16,6 +16,7 @@ export class Ticker {
   private lagMs = 0;
 
   /**
+   * Creates a ticker that counts ticks from the current time.
    * @param tickMs the duration of one tick
    * @param batchTicks how many ticks are batched while there is a leader
    */
@@ -51,8 +52,8 @@ export class Ticker {
   }
 
   /**
-   * Whether ticks were missed since this last returned true, because the process was paused or so
-   * busy that many timers fired slightly late.
+   * Returns whether ticks were missed since this last returned true, because the process was paused
+   * or so busy that many timers fired slightly late.
    */
   wasLate(): boolean {
     const overdueMs = Math.max(0, this.clock.monotonic() - this.lastMs - this.waitMs);

@@ -9,7 +9,10 @@ export class Outbox {
   private scheduled = false;
   private readonly send: (messages: readonly Message[]) => void;
 
-  /** @param send called in a microtask after the first `add`, or earlier by `flush` */
+  /**
+   * Creates an empty outbox that passes its batches to `send`.
+   * @param send called in a microtask after the first `add`, or earlier by `flush`
+   */
   constructor(send: (messages: readonly Message[]) => void) {
     this.send = send;
   }

@@ -99,7 +99,7 @@ export class Peer {
     return this.state.kind === "up";
   }
 
-  /** The open connection, which other calls to the same member share. */
+  /** Returns the open connection, which other calls to the same member share. */
   get connection() {
     return this.state.kind === "up" ? this.state.connection : undefined;
   }
@@ -131,8 +131,8 @@ export class Peer {
   }
 
   /**
-   * Called when the peer has just connected to this member. It is reachable, so this reconnects
-   * without backoff.
+   * Reconnects without backoff. Call it when the peer has just connected to this member, which
+   * shows that it is reachable.
    */
   reconnectNow(): void {
     const { state } = this;

@@ -65,7 +65,7 @@ export class Peers implements PeerTransport {
     }
   }
 
-  /** Called when a member has connected to this one. */
+  /** Reconnects without backoff to a member that has just connected to this one. */
   markActive(id: NodeId): void {
     this.peers.get(id)?.peer.reconnectNow();
   }

@@ -19,7 +19,7 @@ export class RecordBuffer {
     return this.used;
   }
 
-  /** All records since the last `clear`, as a view into the buffer. */
+  /** Returns all records since the last `clear`, as a view into the buffer. */
   get bytes(): Buffer {
     return this.memory.subarray(0, this.used);
   }

@@ -71,8 +71,8 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
 }
 
 /**
- * Whether a valid record follows that was written after everything before it had been synced. If
- * so, an invalid record at `offset` cannot be a torn write.
+ * Returns whether a valid record follows that was written after everything before it had been
+ * synced. If so, an invalid record at `offset` cannot be a torn write.
  */
 export function hasSyncedRecordAfter(data: Buffer, offset: number): boolean {
   for (let at = offset + 1; at + RECORD_HEADER_BYTES <= data.length; at++) {

@@ -57,7 +57,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
     pause = PAUSE_WRITES;
     release(first);
   };
-  /** Whether this write is skipped as backoff after a failure. Counts it if so. */
+  /** Returns whether this write is skipped as backoff after a failure. Counts it if so. */
   const isPausing = (): boolean => {
     if (pause === 0) return false;
     pause--;

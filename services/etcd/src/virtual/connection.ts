@@ -61,6 +61,7 @@ export class SimConnection implements Connection {
   private readonly serverSide = { socket: {} as Socket, destroyed: false };
 
   /**
+   * Creates a connection whose calls travel over `wire` to the server's router.
    * @param onClosed called as soon as the connection is closed, whatever the state of the processes
    *   at its ends
    */

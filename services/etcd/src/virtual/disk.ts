@@ -42,7 +42,10 @@ export class SimDisk {
   /** The free space on the disk. */
   freeBytes = Infinity;
 
-  /** @param onViolation called if a process misuses its files */
+  /**
+   * Creates an empty disk.
+   * @param onViolation called if a process misuses its files
+   */
   constructor(simulator: Simulator, onViolation: (what: string) => void) {
     this.simulator = simulator;
     this.onViolation = onViolation;
@@ -99,7 +102,7 @@ export class SimDisk {
     };
   }
 
-  /** Called when the process has exited. Its pending operations never complete. */
+  /** Simulates the exit of the process, whose pending operations never complete. */
   processExits(): void {
     this.generation++;
   }

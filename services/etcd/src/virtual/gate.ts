@@ -49,7 +49,7 @@ export class Gate {
     this.state = { kind: "ended" };
   }
 
-  /** The source of time and timers for the process's clock. */
+  /** Returns the source of time and timers for the process's clock. */
   get timeline(): Timeline {
     const { simulator } = this;
     return {

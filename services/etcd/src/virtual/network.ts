@@ -57,8 +57,8 @@ export class SimNetwork {
   }
 
   /**
-   * Called when a process has exited. With `silently` its node has lost power, so its connections
-   * stay half-open until they time out.
+   * Removes a process that has exited from the network. With `silently` its node has lost power, so
+   * its connections stay half-open until they time out.
    */
   processExited(url: string, silently: boolean): void {
     this.hosts.delete(url);

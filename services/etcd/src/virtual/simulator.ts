@@ -105,7 +105,7 @@ export class Simulator {
     this.print?.(line);
   }
 
-  /** The last lines of the trace. */
+  /** Returns the last lines of the trace. */
   get tail(): string {
     return this.trace.slice(-TAIL_LINES).join("\n");
   }

@@ -41,7 +41,10 @@ export class SimTransport implements PeerTransport {
   private readonly headers: Record<string, string>;
   private readonly enter: Enter;
 
-  /** @param enter runs code in the process that owns this transport */
+  /**
+   * Creates the transport of the member at `url`, and attaches it to the network.
+   * @param enter runs code in the process that owns this transport
+   */
   constructor(
     network: SimNetwork,
     { self, clusterId, dataId = "" }: Identity,

@@ -55,7 +55,10 @@ export class GatewayController {
   private compiled: CompiledGateways = { entries: [], gateways: new Map(), routes: new Map() };
   private synced = false;
 
-  /** @param proxy "namespace/name" of the service that selects the proxy's pods */
+  /**
+   * Sets up the Service informer and the reconciler that writes statuses.
+   * @param proxy "namespace/name" of the service that selects the proxy's pods
+   */
   constructor(deps: GatewayDeps, proxy: string) {
     this.deps = deps;
     this.proxy = proxy;

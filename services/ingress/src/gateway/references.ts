@@ -14,7 +14,8 @@ export interface Origin {
 }
 
 /**
- * Whether an object may refer to one in another namespace. A ReferenceGrant there must allow it.
+ * Returns whether an object may refer to one in another namespace. A ReferenceGrant there must
+ * allow it.
  */
 export function isGranted(
   grants: readonly ReferenceGrant[],

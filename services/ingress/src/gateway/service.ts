@@ -13,8 +13,9 @@ const FIRST_POD_PORT = 20_000;
 const MAX_NAME = 63;
 
 /**
- * The name of the service through which clients reach a Gateway. It is in the proxy's namespace.
- * It ends with a hash if another Gateway has it: "a-b/c" and "a/b-c" would have the same.
+ * Chooses the name of the Service through which clients reach a Gateway. The Service is in the
+ * proxy's namespace. The name ends with a hash if it is too long, if the Gateway's name has a dot,
+ * or if it is taken: "a-b/c" and "a/b-c" would get the same name.
  */
 function chooseName({ metadata }: Gateway, others: readonly Service[]): string {
   const name = `gateway-${metadata.namespace}-${metadata.name}`.replaceAll(".", "-");

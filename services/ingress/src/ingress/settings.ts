@@ -58,7 +58,7 @@ export interface Settings {
   denyAll?: string;
 }
 
-/** The defaults of ingress-nginx. */
+/** Returns the defaults of ingress-nginx. */
 export const defaultSettings = (): Settings => ({
   useRegex: false,
   aliases: [],

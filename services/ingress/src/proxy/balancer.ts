@@ -36,7 +36,7 @@ export class Balancer {
     return order.sort((a, b) => rank(a) - rank(b));
   }
 
-  /** Whether the target has any endpoint. */
+  /** Returns whether the target has any endpoint. */
   has(target: Target): boolean {
     return this.listEndpoints(target).length > 0;
   }
@@ -46,7 +46,7 @@ export class Balancer {
     this.unhealthy.set(address, this.clock.monotonic() + UNHEALTHY_MS);
   }
 
-  /** How many endpoints are remembered as failed. */
+  /** Returns how many endpoints are remembered as failed. */
   get failures(): number {
     return this.unhealthy.size;
   }

@@ -11,7 +11,7 @@ export function chooseBackend(call: Call, random: Random): Backend | undefined {
   return byWeight(call.rule, random);
 }
 
-/** Whether the client opts in to the canary or out of it. Undefined if it does neither. */
+/** Returns whether the client opts in to the canary or out of it. Undefined if it does neither. */
 function canaryPreference({ header, cookie }: Canary, { request }: Call): boolean | undefined {
   const value = header && getHeader(request, header.name.toLowerCase());
   if (header && value !== undefined) {

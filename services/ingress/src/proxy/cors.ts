@@ -41,7 +41,7 @@ export function handleCors(call: Call): LocalResponse | undefined {
 }
 
 /**
- * Whether an origin matches a CORS pattern.
+ * Returns whether an origin matches a CORS pattern.
  * @param pattern "*", "https://example.com", or "https://*.example.com", where "*" stands for at
  *   least one label
  */

@@ -188,9 +188,9 @@ const BAD_PATH = denyRoute(400, "The path is not valid.");
 const MISDIRECTED = denyRoute(421, "This connection was opened for another host.");
 
 /**
- * Whether a TLS connection's SNI name belongs to a different listener than the request's host.
- * Browsers reuse a connection for all hosts in its certificate, and a 421 makes them open a new
- * one.
+ * Returns whether a TLS connection's SNI name belongs to a different listener than the request's
+ * host. Browsers reuse a connection for all hosts in its certificate, and a 421 makes them open a
+ * new one.
  */
 function isMisdirected(
   { certificates, listeners }: Entry,

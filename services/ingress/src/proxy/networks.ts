@@ -3,7 +3,7 @@ import { BlockList, isIP } from "node:net";
 /** Compiled CIDR lists. The keys belong to rules, so entries are garbage collected with them. */
 const compiled = new WeakMap<readonly string[], BlockList>();
 
-/** Whether an address is in one of the networks, given as CIDRs or single IPs. */
+/** Returns whether an address is in one of the networks, given as CIDRs or single IPs. */
 export function isWithin(networks: readonly string[], address: string): boolean {
   let list = compiled.get(networks);
   if (!list) {

@@ -21,7 +21,7 @@ export class RateLimits {
   }
 
   /**
-   * Whether a client may send another request. Rejected requests don't count.
+   * Returns whether a client may send another request. Rejected requests don't count.
    * @param owner the object that defines the limit
    */
   allows({ perSecond, burst, exempt }: RateLimit, owner: string, client: string): boolean {

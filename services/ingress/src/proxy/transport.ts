@@ -29,7 +29,7 @@ export interface Inbound {
   body: Readable;
   /** True if the headers ended the response. */
   ended: boolean;
-  /** The headers after the body, which are known once it has ended. */
+  /** Returns the headers after the body, which are known once it has ended. */
   trailers(): HeaderList;
   /** Set if the pod accepted the upgrade: the socket, and the bytes already read from it. */
   upgraded?: { socket: Duplex; head: Buffer };

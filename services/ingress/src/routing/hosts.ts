@@ -11,6 +11,7 @@ export class HostTable<T> {
   private readonly labels: "one" | "many";
 
   /**
+   * Creates an empty table.
    * @param labels how many labels a "*" stands for: one in an Ingress, any number in the Gateway
    *   API
    */

@@ -35,7 +35,7 @@ export function routedPath(raw: string): string | undefined {
 export const trimTrailingSlash = (path: string): string => path.replace(/(?<!\/)\/+$/, "");
 
 /**
- * Whether a request's path satisfies a route's path match.
+ * Returns whether a request's path satisfies a route's path match.
  * @param path as returned by `routedPath`
  */
 export function matchesPath(match: PathMatch, path: string): boolean {

@@ -14,7 +14,10 @@ export class Pattern {
   readonly source: string;
   private readonly compiled: ReturnType<typeof compilePattern>;
 
-  /** @throws Error if the pattern is malformed or too large */
+  /**
+   * Checks the size of a regular expression, and compiles it.
+   * @throws Error if the pattern is malformed or too large
+   */
   constructor(source: string) {
     if (checkProgramSize(source) > MAX_INSTRUCTIONS) {
       throw new Error("error parsing regexp: expression too large");

@@ -1,10 +1,10 @@
-// Which UDP conntrack entries are stale (upstream: conntrack.CleanStaleEntries). An entry lives as
+// Finds the stale UDP conntrack entries (upstream: conntrack.CleanStaleEntries). An entry lives as
 // long as its client keeps sending, so it must be deleted for the client to get another endpoint.
 import { joinHostPort } from "@flotilla/base";
 import { allBackends, type Rule } from "@flotilla/forwarding";
 import type { UdpFlow } from "@flotilla/linux/conntrack.ts";
 
-/** The serving endpoints of each UDP address of a Service. All are written "ip:port". */
+/** The serving endpoints of each UDP address of a Service. Both have the form "ip:port". */
 export type ServingEndpoints = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
@@ -22,8 +22,8 @@ export function listServingEndpoints(rules: Iterable<Rule>): ServingEndpoints {
 }
 
 /**
- * Whether a UDP flow to a Service leads to none of its serving endpoints. A flow that began before
- * its Service had rules is stale, too: it leads to no endpoint at all.
+ * Returns whether a UDP flow to a Service leads to none of its serving endpoints. A flow that began
+ * before its Service had rules is stale, too: it leads to no endpoint at all.
  */
 export function isStale({ destination, translated }: UdpFlow, serving: ServingEndpoints): boolean {
   const endpoints = serving.get(joinHostPort(destination.host, destination.port));

@@ -62,8 +62,8 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
 }
 
 /**
- * Whether the node's rules allow a connection between pods, as the kernel decides it from them.
- * Tests compare this with the model.
+ * Returns whether the node's rules allow a connection between pods, as the kernel decides it from
+ * them. Tests compare this with the model.
  */
 export function rulesAllow(
   compiled: Compiled,

@@ -64,7 +64,7 @@ export class Grants {
     return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, grant]) => grant);
   }
 
-  /** Whether a grant covers a connection with `other`. */
+  /** Returns whether a grant covers a connection with `other`. */
   covers(
     grant: Grant,
     other: string,

@@ -50,8 +50,8 @@ export class PolicyModel {
   }
 
   /**
-   * Whether the policies of one side allow the connection: the server's policies for ingress, and
-   * the client's policies for egress.
+   * Returns whether the policies of one side allow the connection: the server's policies for
+   * ingress, and the client's policies for egress.
    */
   allows(direction: Direction, connection: Connection): boolean {
     if (connection.client === connection.server) return true; // a pod can't block access to itself
@@ -67,7 +67,7 @@ export class PolicyModel {
     );
   }
 
-  /** Whether a peer of a policy includes an address. */
+  /** Returns whether a peer of a policy includes an address. */
   includes(peer: Peer, address: string): boolean {
     if (peer.kind === "block") {
       return (

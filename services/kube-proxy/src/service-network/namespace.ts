@@ -18,9 +18,9 @@ const VETH_ADDRESSES: Record<IpFamily, { outside: string; inside: string; prefix
 
 interface ServiceNamespaceDeps {
   log: Logger;
-  /** Whether an address belongs to a range that `add` has made reachable. */
+  /** Returns whether an address belongs to a range that `add` has made reachable. */
   isService(address: string): boolean;
-  /** The node's addresses. Sockets for these are opened in the root namespace. */
+  /** Returns the node's addresses. Sockets for these are opened in the root namespace. */
   localAddresses(): readonly string[];
   /**
    * The node's primary addresses, which its own processes use as the source when connecting to
@@ -146,7 +146,7 @@ export class ServiceNamespace {
     return ipBatch(["nsenter", this.namespace, "ip"], address, lines);
   }
 
-  /** The option of nsenter for the service namespace. */
+  /** Returns the nsenter option that enters the service namespace. */
   private get namespace(): string {
     return `--net=${this.file}`;
   }

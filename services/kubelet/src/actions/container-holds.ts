@@ -44,7 +44,7 @@ export const restartFaultsIn = (directory: string): RestartFaults => ({
   },
 });
 
-/** Whether a fault forbids starting this container now. */
+/** Returns whether a fault forbids starting this container now. */
 function isHeld(directory: string, podUid: string, container: string, nowMs: number): boolean {
   const files = unlessErrorCode(["ENOENT"], () => readdirSync(directory)) ?? [];
   return files.some((file) => {

@@ -3,9 +3,9 @@ import { KeyedBackoff } from "./backoff.ts";
 
 /** Overrides of the restart behavior, set by injected faults and experiments. */
 export interface RestartFaults {
-  /** Whether containers restart without backoff at this Unix time. */
+  /** Returns whether containers restart without backoff at this Unix time. */
   suspendsBackoff(nowMs: number): boolean;
-  /** Whether a fault keeps this container stopped. */
+  /** Returns whether a fault keeps this container stopped. */
   holds(podUid: string, container: string, nowMs: number): boolean;
   /** Calls `changed` when the backoff is suspended or containers are released. */
   watch(changed: () => void, signal: AbortSignal): void;
@@ -35,7 +35,7 @@ export class RestartDelays extends KeyedBackoff {
     if (!this.areSuspended()) super.next(key, eventMs);
   }
 
-  /** Whether a fault keeps this container stopped. */
+  /** Returns whether a fault keeps this container stopped. */
   isHeld(podUid: string, container: string): boolean {
     return this.faults.holds(podUid, container, this.clock.now());
   }

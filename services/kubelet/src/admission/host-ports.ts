@@ -7,7 +7,7 @@ import {
   usesHostNetwork,
 } from "../pods/pod.ts";
 
-/** Whether any pod has a host port that must be forwarded to it. */
+/** Returns whether any pod has a host port that must be forwarded to it. */
 export function needsHostPorts(pods: readonly Pod[]): boolean {
   return pods.some(
     (pod) =>
@@ -38,8 +38,8 @@ function listHostPorts(pod: Pod): HostPort[] {
 }
 
 /**
- * Whether two pods can't be on the same host because both use the same port. The address 0.0.0.0
- * collides with every address.
+ * Returns whether two pods can't be on the same host because both use the same port. The address
+ * 0.0.0.0 collides with every address.
  */
 export function hostPortsCollide(a: Pod, b: Pod): boolean {
   const taken = listHostPorts(b);

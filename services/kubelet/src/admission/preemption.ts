@@ -10,8 +10,8 @@ import { getAmount, type Shortage } from "./admission.ts";
 type Missing = ReadonlyMap<string, number>;
 
 /**
- * Whether `by` may preempt `pod`. Critical pods preempt non-critical ones; otherwise the higher
- * priority wins.
+ * Returns whether `by` may preempt `pod`. Critical pods preempt non-critical ones; otherwise the
+ * higher priority wins.
  */
 export function isPreemptable(by: Pod, pod: Pod): boolean {
   if (isCritical(by) && !isCritical(pod)) return true;

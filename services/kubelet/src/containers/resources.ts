@@ -62,7 +62,7 @@ export function podAmounts(spec: PodSpec): PodCgroupResources {
   };
 }
 
-/** Whether a container has a limit for a resource. A limit of zero means unlimited. */
+/** Returns whether a container has a limit for a resource. A limit of zero means unlimited. */
 const hasLimit = ({ resources }: Pick<Container, "resources">, name: string): boolean =>
   quantityValue(resources?.limits?.[name]) > 0;
 

@@ -33,7 +33,10 @@ export class ExitEvents {
     return this.waiting.signal;
   }
 
-  /** Whether the stream has been open long enough to be relied on. Reopens it if it is closed. */
+  /**
+   * Returns whether the stream has been open long enough to be relied on. Reopens it if it is
+   * closed.
+   */
   reliable(): boolean {
     if (this.state.kind === "closed") void this.open();
     return this.isEstablished();

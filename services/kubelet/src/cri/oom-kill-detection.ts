@@ -5,7 +5,7 @@ import type { Runtime } from "./runtime.ts";
 
 /** The exit code of a killed container: 128 plus the number of SIGKILL. */
 const KILLED = 137;
-/** For this long after a container's exit, the runtime may not know the reason yet. */
+/** How long after a container's exit the runtime may not know the reason yet. */
 const RECENT_MS = 1_000;
 const OOM_EVENT_DELAY_MS = 300;
 /**

@@ -20,9 +20,9 @@ export interface PlegDeps {
 }
 
 /**
- * The pod lifecycle event generator (PLEG): detects pod changes by relisting. It relists when the
- * runtime reports a container exit, and rarely otherwise. Without runtime events it relists once a
- * second. `changed` is called for each pod whose change the kubelet didn't cause.
+ * Runs the pod lifecycle event generator (PLEG), which detects pod changes by relisting. It relists
+ * when the runtime reports a container exit, and rarely otherwise. Without runtime events it
+ * relists once a second. `changed` is called for each pod whose change the kubelet didn't cause.
  */
 export async function runPleg(
   deps: PlegDeps,

@@ -67,7 +67,10 @@ export interface Runtime {
   ): Promise<never>;
   /** Runs a command in a container and waits for it to exit. A timeout of 0 means no timeout. */
   execSync(id: string, command: string[], timeoutSeconds: number): Promise<cri.ExecSyncResponse>;
-  /** `exec` and the two calls after it return a URL of the runtime's streaming server. */
+  /**
+   * Prepares to run a command in a container. Like `attach` and `portForward`, it returns a URL of
+   * the runtime's streaming server.
+   */
   exec(request: cri.ExecRequest): Promise<string>;
   attach(request: cri.AttachRequest): Promise<string>;
   portForward(sandboxId: string, ports: number[]): Promise<string>;

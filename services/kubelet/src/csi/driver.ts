@@ -29,7 +29,7 @@ const UNCERTAIN: readonly number[] = [
 ];
 
 /**
- * Whether a failed call has certainly changed nothing (see "Error Scheme" in the CSI
+ * Returns whether a failed call has certainly changed nothing (see "Error Scheme" in the CSI
  * specification).
  */
 export const isFinal = (error: unknown): boolean =>
@@ -54,17 +54,17 @@ export class CsiDriver {
     this.call(NodeService.nodeUnpublishVolume, request);
   expand = (request: NodeExpandVolumeRequest) => this.call(NodeService.nodeExpandVolume, request);
 
-  /** Whether a volume must be staged once per node before it is published to pods. */
+  /** Returns whether a volume must be staged once per node before it is published to pods. */
   stages = (): Promise<boolean> =>
     this.supports(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
-  /** Whether the node has to call the driver after a volume has grown. */
+  /** Returns whether the node has to call the driver after a volume has grown. */
   expands = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
-  /** Whether the driver itself sets the group of the files to the pod's group. */
+  /** Returns whether the driver itself sets the group of the files to the pod's group. */
   setsGroup = (): Promise<boolean> =>
     this.supports(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
   /**
-   * Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access
-   * modes.
+   * Returns whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER
+   * access modes.
    */
   supportsMultiWriter = (): Promise<boolean> =>
     this.supports(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);

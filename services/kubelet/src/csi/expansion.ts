@@ -38,10 +38,10 @@ type Use = Pick<CsiVolumeSpec, "name" | "driver" | "handle" | "size" | "readOnly
 
 /** Expands the file system of one volume. */
 export interface Expander {
-  /** Whether the volume needs node-side expansion. */
+  /** Returns whether the volume needs node-side expansion. */
   expands(): Promise<boolean>;
   expand(sizeBytes: number): Promise<unknown>;
-  /** Whether this error from `expand` is final, so the expansion has definitely failed. */
+  /** Returns whether this error from `expand` is final, so the expansion has definitely failed. */
   isFinal(error: unknown): boolean;
 }
 
@@ -57,8 +57,8 @@ export interface Expansion {
 }
 
 /**
- * With these codes, retrying with the same size is infeasible. The user may then request a smaller
- * one.
+ * The gRPC codes after which retrying with the same size is infeasible. The user may then request a
+ * smaller one.
  */
 const INFEASIBLE: readonly unknown[] = [Code.INVALID_ARGUMENT, Code.OUT_OF_RANGE, Code.NOT_FOUND];
 /**
@@ -85,8 +85,8 @@ export class VolumeExpansion {
   }
 
   /**
-   * Whether the volume is larger than its claim's status reports. Pods that mount it read-only
-   * don't expand it.
+   * Returns whether the volume is larger than its claim's status reports. Pods that mount it
+   * read-only don't expand it.
    */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const capacity = claim?.status?.capacity?.["storage"];
@@ -159,8 +159,8 @@ export class VolumeExpansion {
   }
 
   /**
-   * Called when no pod on this node uses the volume anymore. An expansion that has failed before
-   * may succeed at the next mount.
+   * Forgets the expansions of a volume that no pod on this node uses anymore. An expansion that has
+   * failed before may succeed at the next mount.
    */
   forget(volume: Pick<CsiVolumeSpec, "driver" | "handle">): void {
     this.handledSizes.delete(getVolumeKey(volume));

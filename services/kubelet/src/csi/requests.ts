@@ -146,7 +146,7 @@ export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
   };
 }
 
-/** Whether the kubelet has to set the group of the volume's files to the pod's fsGroup. */
+/** Returns whether the kubelet has to set the group of the volume's files to the pod's fsGroup. */
 export function needsFsGroup(use: CsiVolumeSpec, driver: CSIDriver | undefined): boolean {
   const policy = driver?.spec?.fsGroupPolicy ?? "ReadWriteOnceWithFSType";
   if (use.block || use.readOnly || policy === "None") return false;

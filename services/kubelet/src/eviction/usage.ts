@@ -26,7 +26,7 @@ export interface EvictionCandidate {
 export const sum = (amounts: ReadonlyMap<string, number>): number =>
   [...amounts.values()].reduce((a, b) => a + b, 0);
 
-/** Whether the pod has limits that the kubelet can only enforce by measuring files. */
+/** Returns whether the pod has limits that the kubelet can only enforce by measuring files. */
 export function hasDiskLimits(pod: Pod): boolean {
   const limited =
     pod.spec?.volumes?.some((v) => v.emptyDir?.sizeLimit && v.emptyDir.medium !== "Memory") ??

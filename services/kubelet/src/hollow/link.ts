@@ -4,7 +4,7 @@ import type { ApiClient, WatchEvent, WatchOptions } from "@flotilla/client";
 import type { Boot, Gate } from "./gate.ts";
 import type { RequestWindow } from "./window.ts";
 
-/** After this time a client gives up on a request that gets no response. */
+/** The time after which a client gives up on a request that gets no response. */
 const TIMEOUT_MS = 10_000;
 /**
  * The backoff with which errors reach a kubelet. A kubelet retries several times a second, because
@@ -26,7 +26,10 @@ export class Link implements ApiClient {
   private readonly log: Logger;
   private readonly backoff: Backoff;
 
-  /** @param network closed during a partition */
+  /**
+   * Creates a link whose traffic passes through the gate `network`.
+   * @param network closed during a partition
+   */
   constructor(
     deps: { client: ApiClient; random: Random; log: Logger; window: RequestWindow },
     boot: Boot,

@@ -45,7 +45,7 @@ export class PullRecords {
   }
 
   /**
-   * Whether a pod with these credentials may use an image without pulling it again.
+   * Returns whether a pod with these credentials may use an image without pulling it again.
    * @param repository the image's name without its tag
    */
   mayUse(id: string, repository: string, credentials: readonly AuthConfig[]): boolean {

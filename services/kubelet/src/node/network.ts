@@ -40,7 +40,10 @@ export class PodNetwork {
   private missing: string | undefined;
   private forwards = false;
 
-  /** @param settings.cniDirectory is empty if a network addon writes the configuration */
+  /**
+   * Creates the manager. If it has to write the CNI configuration, the network starts as not ready.
+   * @param settings.cniDirectory is empty if a network addon writes the configuration
+   */
   constructor(deps: PodNetwork["deps"], settings: PodNetwork["settings"]) {
     this.deps = deps;
     this.settings = settings;
@@ -54,7 +57,8 @@ export class PodNetwork {
   }
 
   /**
-   * Whether the network is already configured for this node's pod CIDRs, or the node has none yet.
+   * Returns whether the network is already configured for this node's pod CIDRs, or the node has
+   * none yet.
    */
   serves(localNode: Node): boolean {
     const podCIDRs = getPodCIDRs(localNode);

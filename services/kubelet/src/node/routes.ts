@@ -98,8 +98,8 @@ export function routeChanges(
 export const SET_ROUTES = `printf 'route %s %s via %s proto ${ROUTE_PROTOCOL}\\n' "$@" | ip -force -batch -`;
 
 /**
- * Whether two versions of a node lead to the same route. Most updates are only heartbeats and
- * change nothing here.
+ * Returns whether two versions of a node lead to the same route. Most updates are only heartbeats
+ * and change nothing here.
  */
 export function sameRoute(a: Node, b: Node): boolean {
   const one = desiredRoutes([a], "");

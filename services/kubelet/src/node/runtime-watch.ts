@@ -4,7 +4,7 @@ import type { Runtime } from "../cri/runtime.ts";
 
 const READY_PERIOD_MS = 5_000;
 const WAITING_PERIOD_MS = 200;
-/** After this long without a response the runtime is considered down, as upstream. */
+/** The time without a response after which the runtime is considered down, as upstream. */
 const RUNTIME_DOWN_TIMEOUT_MS = 30_000;
 
 export interface RuntimeState {

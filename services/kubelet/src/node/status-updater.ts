@@ -14,7 +14,10 @@ import { type NodeReport, nodeStatus, PRESSURES, statusChanged, statusPatch } fr
 const RETRY_MS = 200;
 /** Registration backs off to this delay, as upstream, unless the whole cluster is starting. */
 const MAX_REGISTRATION_BACKOFF_MS = 7_000;
-/** After this many failed updates, a registered node waits for its next period, as upstream. */
+/**
+ * The number of failed updates after which a registered node waits for its next period, as
+ * upstream.
+ */
 const MAX_ATTEMPTS = 5;
 /** How often a status without changes is written (upstream's nodeStatusReportFrequency). */
 const REPORT_PERIOD_MS = 300_000;
@@ -59,7 +62,7 @@ export class NodeStatusUpdater {
     this.register = register;
   }
 
-  /** Called when something in the node's status has changed, so that it is written immediately. */
+  /** Wakes the updater, so that a change in the node's status is written immediately. */
   changed(): void {
     this.wakeUp.abort();
   }

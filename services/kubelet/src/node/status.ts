@@ -194,7 +194,7 @@ export function statusPatch(before: Node["status"], status: NonNullable<Node["st
   };
 }
 
-/** Whether two statuses differ in more than the times of their heartbeats. */
+/** Returns whether two statuses differ in more than the times of their heartbeats. */
 export function statusChanged(a: Node["status"], b: Node["status"]): boolean {
   return JSON.stringify(strip(a)) !== JSON.stringify(strip(b));
 }

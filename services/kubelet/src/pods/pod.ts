@@ -29,13 +29,13 @@ export const podKey = (pod: Pod): string => `${pod.metadata.namespace}/${pod.met
 export const describePod = (pod: Pod): string =>
   `${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
 
-/** Whether a pod comes from a manifest of this node instead of the API server. */
+/** Returns whether a pod comes from a manifest of this node instead of the API server. */
 export function isStaticPod(pod: Pod): boolean {
   const source = pod.metadata.annotations?.[SOURCE_ANNOTATION];
   return source !== undefined && source !== "api";
 }
 
-/** Whether a pod is the mirror pod of a static pod. */
+/** Returns whether a pod is the mirror pod of a static pod. */
 export const isMirrorPod = (pod: Pod): boolean =>
   pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
@@ -43,8 +43,8 @@ export const isMirrorPod = (pod: Pod): boolean =>
 const SYSTEM_CRITICAL = 2_000_000_000;
 
 /**
- * Whether the node needs this pod. Such pods are never rejected or evicted because of missing
- * resources.
+ * Returns whether the node needs this pod. Such pods are never rejected or evicted because of
+ * missing resources.
  */
 export const isCritical = (pod: Pod): boolean =>
   isStaticPod(pod) || isMirrorPod(pod) || (pod.spec?.priority ?? 0) >= SYSTEM_CRITICAL;
@@ -54,7 +54,7 @@ export const usesHostNetwork = (pod: Pod): boolean => pod.spec?.hostNetwork === 
 export const isTerminalPhase = (phase: string | undefined): boolean =>
   phase === "Succeeded" || phase === "Failed";
 
-/** Whether an init container keeps running beside the main containers (KEP-753). */
+/** Returns whether an init container keeps running beside the main containers (KEP-753). */
 export const isSidecar = (container: Container): boolean => container.restartPolicy === "Always";
 
 export const initContainers = (pod: Pod): Container[] => pod.spec?.initContainers ?? [];

@@ -34,8 +34,8 @@ export const milliCpu = (text: string | undefined): number =>
 export const bytes = (text: string | undefined): number => Math.ceil(quantity(text));
 
 /**
- * Whether a resource is an extended resource, such as nvidia.com/gpu. Device plugins or users add
- * these to a node.
+ * Returns whether a resource is an extended resource, such as nvidia.com/gpu. Device plugins or
+ * users add these to a node.
  */
 export const isExtendedResource = (name: string): boolean =>
   name.includes("/") && !name.includes("kubernetes.io/");

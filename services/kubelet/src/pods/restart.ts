@@ -27,7 +27,7 @@ function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number): stri
   return restartPolicyRules.find(({ exitCodes }) => matches(exitCodes))?.action;
 }
 
-/** Whether a container that exited with this code is restarted. */
+/** Returns whether a container that exited with this code is restarted. */
 export function restartsAfter(pod: Pod, container: Container, exitCode: number): boolean {
   if (ruleFor(container, exitCode)) return true;
   const policy = getRestartPolicy(pod, container);

@@ -20,7 +20,10 @@ export class ClaimDriver {
   private readonly reportsHealth: boolean;
   private readonly closed = new AbortController();
 
-  /** @throws Error if the driver has no version that this kubelet knows */
+  /**
+   * Chooses an API version that the driver supports, and creates a channel to its socket.
+   * @throws Error if the driver has no version that this kubelet knows
+   */
   constructor(clock: Clock, name: string, socket: string, versions: readonly string[]) {
     const version = VERSIONS.find((one) => versions.includes(`${one}.DRAPlugin`));
     if (!version) {

@@ -55,7 +55,7 @@ export class DeviceHealth {
     });
   }
 
-  /** Called when a driver becomes unreachable. */
+  /** Drops the health reports of a driver that has become unreachable. */
   forget(driver: string): void {
     this.reports.delete(driver);
   }

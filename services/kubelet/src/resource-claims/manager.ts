@@ -328,8 +328,8 @@ function byDriver(claims: readonly ClaimInfo[]): Map<string, ClaimInfo[]> {
 }
 
 /**
- * Whether a device was allocated for a request. A request with alternatives also has the devices of
- * "request/alternative".
+ * Returns whether a device was allocated for a request. A request with alternatives also has the
+ * devices of "request/alternative".
  */
 function belongsTo({ requestNames }: Device, request: string | undefined): boolean {
   if (!request || requestNames.length === 0) return true;

@@ -7,7 +7,7 @@ import type { Sandbox, SimulatedContainer, SimulatedRuntime } from "./runtime.ts
 export interface RuntimeCaller {
   /** Runs code as part of the process: later if it is paused, and never if it has exited. */
   enter(code: () => void): void;
-  /** Like `enter`, for responses and events, which may take time to arrive. */
+  /** Runs code as `enter` does, but for responses and events, which may take time to arrive. */
   deliver(code: () => void): void;
   readonly exited: AbortSignal;
 }

@@ -18,8 +18,8 @@ type Hardware = Pick<
 >;
 
 /**
- * What all simulated hosts have in common: no devices, no CSI or DRA plugins, and a pod network
- * that is always ready.
+ * Returns what all simulated hosts have in common: no devices, no CSI or DRA plugins, and a pod
+ * network that is always ready.
  */
 export const simulatedHardware = (node: string): Hardware => ({
   machineInfo: {

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Pod } from "../pods/pod.ts";
 
 /**
- * Whether an update of a pod contains a change for its worker. Most updates are caused by the
- * kubelet's own changes of the status.
+ * Returns whether an update of a pod contains a change for its worker. Most updates are caused by
+ * the kubelet's own changes of the status.
  */
 export function podChanged(pod: Pod, old: Pod): boolean {
   const { metadata: a, spec: specA } = pod;

@@ -148,8 +148,8 @@ export class ManifestDirectory {
 }
 
 /**
- * Whether a path may be a regular file. A file that can't be examined stays in the list. Reading it
- * then reports the error, and its pod keeps running.
+ * Returns whether a path may be a regular file. A file that can't be examined stays in the list.
+ * Reading it then reports the error, and its pod keeps running.
  */
 function mayBeFile(path: string): Promise<boolean> {
   return stat(path).then(

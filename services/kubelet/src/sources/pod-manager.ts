@@ -20,7 +20,7 @@ export class PodManager {
     this.api = api;
   }
 
-  /** Whether both sources were read once. Before that, no pod may be stopped as unknown. */
+  /** Returns whether both sources were read once. Before that, no pod may be stopped as unknown. */
   allSourcesReady(): boolean {
     return this.staticPods !== undefined && (this.api?.hasSynced() ?? true);
   }

@@ -31,7 +31,9 @@ export class PodStarts {
     });
   }
 
-  /** Whether a call is still in flight. By the pod's next sync, it has already timed out. */
+  /**
+   * Returns whether a call is still in flight. By the pod's next sync, it has already timed out.
+   */
   get busy(): boolean {
     return this.running.size > 0;
   }

@@ -19,7 +19,7 @@ export interface Slots {
  */
 export const startsFor = (cpus: number): number => Math.max(2, cpus);
 
-/** Slots that are local to this process. */
+/** Creates slots that are local to this process. */
 export function localSlots(count: number): Slots {
   let free = count;
   return {
@@ -32,8 +32,8 @@ export function localSlots(count: number): Slots {
 }
 
 /**
- * Slots shared by all kubelets on a host, across clusters. Each slot is a file lock. Falls back to
- * local slots if there is no directory or its files can't be locked.
+ * Creates slots that are shared by all kubelets on a host, across clusters. Each slot is a file
+ * lock. Falls back to local slots if there is no directory or its files can't be locked.
  */
 export function sharedSlots(log: Logger, dir: string, count: number): Slots {
   if (dir === "") return localSlots(count);

@@ -32,8 +32,8 @@ export function podPhase(
 }
 
 /**
- * Whether the pod has finished, so that none of its containers restarts. Sidecars may still run,
- * and the phase changes only once they have exited too.
+ * Returns whether the pod has finished, so that none of its containers restarts. Sidecars may still
+ * run, and the phase changes only once they have exited too.
  */
 export function isFinished(
   pod: Pod,

@@ -5,7 +5,10 @@ import type { ApiClient } from "@flotilla/client";
 import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, KUBELET_CONDITIONS } from "./conditions.ts";
 
-/** As upstream, failed writes are repeated with this period, and whenever any status changes. */
+/**
+ * The period with which failed writes are retried, as upstream. They are also retried whenever any
+ * status changes.
+ */
 const SYNC_PERIOD_MS = 10_000;
 /**
  * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop
@@ -52,7 +55,10 @@ export class StatusManager {
   /** The next retry of failed writes, if any are waiting. */
   private nextSync: { done: Promise<void>; early: AbortController } | undefined;
 
-  /** @param delayMs how long a write waits for further changes */
+  /**
+   * Creates a manager with no cached statuses.
+   * @param delayMs how long a write waits for further changes
+   */
   constructor(deps: StatusManagerDeps, shutdown: AbortSignal, delayMs = 0) {
     this.delayMs = delayMs;
     this.deps = deps;
@@ -254,9 +260,9 @@ export class StatusManager {
 }
 
 /**
- * Whether the API now has another pod of this name. The kubelet may not have observed that yet, if
- * its API server lags behind the others. It stops writing then, because the original pod no longer
- * exists.
+ * Returns whether the API now has another pod of this name. The kubelet may not have observed that
+ * yet, if its API server lags behind the others. It stops writing then, because the original pod no
+ * longer exists.
  */
 const isOfAnotherPod = (error: unknown): boolean =>
   isApiError(error, "Conflict") ||

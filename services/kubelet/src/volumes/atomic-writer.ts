@@ -30,8 +30,8 @@ const currentDataDir = (directory: string): Promise<string | undefined> =>
   readlink(join(directory, DATA)).catch(undefinedIfMissing);
 
 /**
- * Whether a symlink target is a directory that `writeAtomically` has created. Nothing else may be
- * deleted.
+ * Returns whether a symlink target is a directory that `writeAtomically` has created. Nothing else
+ * may be deleted.
  */
 const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
 

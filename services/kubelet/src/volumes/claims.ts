@@ -126,8 +126,8 @@ function getVolumeSource({ spec }: PersistentVolume): object {
 }
 
 /**
- * Whether a volume is always read-only. This includes volumes with the contents of API objects,
- * because only those objects may change them.
+ * Returns whether a volume is always read-only. This includes volumes with the contents of API
+ * objects, because only those objects may change them.
  */
 function isReadOnly(volume: Volume): boolean {
   return (

@@ -64,7 +64,10 @@ export class FaultFs {
   /** The mount points whose processes are starting. Pods start concurrently, so these count too. */
   private readonly starting = new Set<string>();
 
-  /** @param root the kubelet's root directory */
+  /**
+   * Creates the manager of the faultfs mounts below `root`.
+   * @param root the kubelet's root directory
+   */
   constructor(root: string, deps: FaultFsDeps) {
     this.root = root;
     this.deps = deps;
@@ -196,8 +199,8 @@ export class FaultFs {
 }
 
 /**
- * Whether a faultfs mount still serves the source directory. A mount is left behind if its process
- * is killed, and the directory of a subPath may have been replaced.
+ * Returns whether a faultfs mount still serves the source directory. A mount is left behind if its
+ * process is killed, and the directory of a subPath may have been replaced.
  */
 async function isServing(target: string, source: string): Promise<boolean> {
   if (!(await statfs(target).catch(ignoreErrorCodes("ENOTCONN", "ECONNABORTED")))) return false;

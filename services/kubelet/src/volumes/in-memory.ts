@@ -48,8 +48,8 @@ export async function ensureTmpfs(
 }
 
 /**
- * Whether a pod can use a tmpfs. One with a user namespace needs an ID-mapped mount, which tmpfs
- * supports since Linux 6.3.
+ * Returns whether a pod can use a tmpfs. One with a user namespace needs an ID-mapped mount, which
+ * tmpfs supports since Linux 6.3.
  */
 export const canUseTmpfs = ({ spec }: Pod, kernelVersion: string): boolean =>
   spec?.hostUsers !== false || kernelVersion.localeCompare("6.3", "en", { numeric: true }) >= 0;

@@ -43,7 +43,7 @@ interface MounterDeps {
   exec: Exec;
   csi?: CsiVolumes;
   localExpansion?: VolumeExpansion;
-  /** Whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
+  /** Returns whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
   keepsSecretsInMemory?(pod: Pod): boolean;
   /** See `KubeletConfig.confineVolumesTo`. */
   confineVolumesTo?: string | undefined;

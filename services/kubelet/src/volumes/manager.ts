@@ -72,7 +72,10 @@ export class VolumeManager {
   private readonly mounter: VolumeMounter;
   private readonly warn: Warn;
 
-  /** @param warn records an event about a failure that doesn't stop the pod */
+  /**
+   * Creates a manager that sets up volumes with `mounter`.
+   * @param warn records an event about a failure that doesn't stop the pod
+   */
   constructor(mounter: VolumeMounter, warn: Warn) {
     this.mounter = mounter;
     this.warn = warn;

@@ -2,8 +2,8 @@ import { stat } from "node:fs/promises";
 import { dirname } from "node:path";
 
 /**
- * Whether another file system begins at this directory. This is cheaper than reading the mount
- * table, but misses bind mounts.
+ * Returns whether another file system begins at this directory. This is cheaper than reading the
+ * mount table, but misses bind mounts.
  */
 export async function isMountPoint(path: string): Promise<boolean> {
   const [self, parent] = await Promise.all([stat(path), stat(dirname(path))]);

@@ -92,7 +92,7 @@ export async function containerMounts(
 }
 
 /**
- * Whether the mounts below a volume become read-only, too (KEP-3857).
+ * Returns whether the mounts below a volume become read-only, too (KEP-3857).
  * @throws StartError if they must, but the runtime can't do it
  */
 function isRecursivelyReadOnly(

@@ -6,7 +6,10 @@ import { undefinedIfMissing } from "@flotilla/base";
 import { StartError } from "../errors.ts";
 import type { VolumeMount } from "../files/host-files.ts";
 
-/** The error for an unusable subPath. It omits the reason, which could reveal files on the node. */
+/**
+ * Returns the error for an unusable subPath. It omits the reason, which could reveal files on the
+ * node.
+ */
 export const subPathError = (
   container: Container,
   mount: VolumeMount,

@@ -35,6 +35,7 @@ export function collectableContainers(observed: ObservedPod): {
   return { containers, sandboxes };
 }
 
+/** Removes a pod's old dead containers with their logs, and the sandboxes that are left unused. */
 export async function garbageCollectPod(
   deps: Pick<WorkerDeps, "host" | "logDirectory" | "runtime">,
   pod: Pod,
@@ -57,7 +58,7 @@ export async function removeContainer(
   );
 }
 
-/** Removes everything of a deleted pod from the runtime and the log directory. */
+/** Removes a deleted pod's containers, sandboxes and log directory. */
 export async function removePodFromRuntime(
   deps: Pick<WorkerDeps, "host" | "logDirectory" | "podCache" | "runtime" | "starts">,
   pod: Pod,

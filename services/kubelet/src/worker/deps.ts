@@ -21,7 +21,7 @@ import type { KubeletMetricsRecorder } from "./metrics-recorder.ts";
 /** The node information that pod workers need. */
 export interface NodeInfo {
   name: string;
-  /** The node's IPs, primary first. */
+  /** Returns the node's IPs, primary first. */
   hostIPs(): readonly string[];
   allocatable(): Record<string, string>;
   memoryBytes: number;
@@ -29,7 +29,8 @@ export interface NodeInfo {
   oomScoreAdjMin: number;
   runtimeName(): string;
   /**
-   * Whether the runtime can do this for pods with this runtime handler. "" is the default handler.
+   * Returns whether the runtime can do this for pods with this runtime handler. "" is the default
+   * handler.
    */
   hasFeature(handler: string, feature: "userNamespaces" | "recursiveReadOnlyMounts"): boolean;
   /**

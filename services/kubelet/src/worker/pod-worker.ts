@@ -89,12 +89,15 @@ export class PodWorker {
     return !this.removed;
   }
 
-  /** The pod with its allocated resources. They differ from its spec while a resize is pending. */
+  /**
+   * Returns the pod with its allocated resources. They differ from its spec while a resize is
+   * pending.
+   */
   get allocated(): Pod {
     return this.state.resources.pod(this.pod);
   }
 
-  /** The pending resize, if there is one. */
+  /** Returns the pending resize, if there is one. */
   get waiting(): PendingResize | undefined {
     return this.phase.kind === "syncing" ? this.state.resources.waiting(this.pod) : undefined;
   }
@@ -117,7 +120,7 @@ export class PodWorker {
     this.wake();
   }
 
-  /** Called when the pod's API object or manifest was deleted. */
+  /** Terminates the pod and marks it as removed, after its API object or manifest was deleted. */
   remove(): void {
     this.removed = true;
     this.terminate(getGracePeriod(this.pod));

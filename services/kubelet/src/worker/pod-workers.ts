@@ -65,8 +65,8 @@ export class PodWorkers {
   }
 
   /**
-   * Whether a pod has its final status. The scheduler reassigns a pod's resources as soon as its
-   * final status is written, although its volumes may still be mounted.
+   * Returns whether a pod has its final status. The scheduler reassigns a pod's resources as soon
+   * as its final status is written, although its volumes may still be mounted.
    */
   private hasTerminalStatus({ phase, pod }: PodWorker): boolean {
     return phase.kind === "terminating" && isTerminalPhase(this.deps.status.current(pod).phase);
@@ -100,7 +100,7 @@ export class PodWorkers {
     worker.start();
   }
 
-  /** Whether a pod with this UID has a worker, or will get one. */
+  /** Returns whether a pod with this UID has a worker, or will get one. */
   knows(uid: string): boolean {
     return (
       this.workers.has(uid) || [...this.waiting.values()].some((pod) => pod.metadata.uid === uid)

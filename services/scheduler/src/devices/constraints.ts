@@ -13,9 +13,9 @@ export interface Chosen {
 }
 
 /**
- * Whether a device may join those that were already chosen for the same claim. `matchAttribute`
- * requires equal values, such as GPUs on the same bus, and `distinctAttribute` different ones. A
- * device without the attribute satisfies neither.
+ * Returns whether a device may join those that were already chosen for the same claim.
+ * `matchAttribute` requires equal values, such as GPUs on the same bus, and `distinctAttribute`
+ * different ones. A device without the attribute satisfies neither.
  */
 export function allows(
   { requests = [], matchAttribute, distinctAttribute }: Constraint,

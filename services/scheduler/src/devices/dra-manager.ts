@@ -101,15 +101,15 @@ export class DraManager {
     return status?.allocation;
   }
 
-  /** Whether a pod can use the claim, alone or together with others. */
+  /** Returns whether a pod can use the claim, alone or together with others. */
   canReserve({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
     return users.length < MAX_RESERVED_FOR || users.some(({ uid }) => uid === pod.metadata.uid);
   }
 
   /**
-   * Whether the claim has devices that no other pod uses. An allocation that is only assumed is
-   * about to be reserved for a pod.
+   * Returns whether the claim has devices that no other pod uses. An allocation that is only
+   * assumed is about to be reserved for a pod.
    */
   isIdle({ metadata, status }: Stored<ResourceClaim>, pod: Pod): boolean {
     if (!status?.allocation || this.assumed.has(metadata.uid)) return false;

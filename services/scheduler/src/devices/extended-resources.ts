@@ -91,7 +91,7 @@ export function extendedClaim({ metadata }: Pod, requests: Request[]): ResourceC
   };
 }
 
-/** Whether a claim was created for the extended resources of this pod. */
+/** Returns whether a claim was created for the extended resources of this pod. */
 export const isExtendedClaimOf = ({ metadata }: ResourceClaim, pod: Pod): boolean =>
   metadata.namespace === pod.metadata.namespace &&
   metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" &&

@@ -143,7 +143,7 @@ function isAccessibleFrom(
   return selects(nodeSelection.nodeSelector, node);
 }
 
-/** Whether a node selector selects a node. An absent one selects no node. */
+/** Returns whether a node selector selects a node. An absent one selects no node. */
 export const selects = (selector: NodeSelector | undefined, node: Node): boolean =>
   (selector?.nodeSelectorTerms ?? []).some((term) => matchesNodeSelectorTerm(term, node));
 

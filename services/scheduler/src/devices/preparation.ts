@@ -14,7 +14,7 @@ import { deviceId } from "./pools.ts";
 import type { AllocatedDevice, Allocation } from "./usage.ts";
 
 /**
- * How long a driver can take, counted from the allocation (upstream's
+ * How long a driver may take to prepare a device, counted from the allocation (upstream's
  * BindingTimeoutDefaultSeconds).
  */
 const BINDING_TIMEOUT_MS = 600_000;
@@ -31,8 +31,8 @@ export interface PreparationDeps {
  * to a node when a pod needs them there, such as GPUs that several nodes share over a network. They
  * have binding conditions, which their driver sets in the claim's status (KEP-5007). The pod is
  * bound after that.
- * @throws Error if a device can't be prepared or the signal aborts. Its claim is then deallocated,
- *   so that the pod can get other devices.
+ * @throws Error if a device can't be prepared or the signal aborts. The claims that no other pod
+ *   uses are then deallocated, so that the pod can get other devices.
  * @throws ApiError if an API request fails. The claim keeps its devices.
  */
 export async function prepareDevices(
@@ -89,7 +89,7 @@ const devicesToPrepare = (allocation: Allocation | undefined): AllocatedDevice[]
   (allocation?.devices?.results ?? []).filter(({ bindingConditions }) => bindingConditions?.length);
 
 /**
- * Whether all binding conditions of a claim's devices are true.
+ * Returns whether all binding conditions of a claim's devices are true.
  * @throws Error if the driver reports a failure
  */
 function isPrepared({ metadata, status }: ResourceClaim): boolean {

@@ -66,7 +66,7 @@ export function toleratesDevice({ tolerations = [] }: Option, { device }: Pooled
 }
 
 /**
- * Whether the selectors of the option and its class accept a device.
+ * Returns whether the selectors of the option and its class accept a device.
  * @throws Error if a selector fails
  */
 export const selectsDevice = (

@@ -56,17 +56,17 @@ export class DeviceUsage {
     }
   }
 
-  /** Whether the device is allocated exclusively to one claim. */
+  /** Returns whether the device is allocated exclusively to one claim. */
   isOwned({ id }: PooledDevice): boolean {
     return this.exclusive.has(id);
   }
 
-  /** Whether any claim has the device or a share of it. */
+  /** Returns whether any claim has the device or a share of it. */
   isInUse({ id }: PooledDevice): boolean {
     return Boolean(this.users.get(id));
   }
 
-  /** Whether these amounts of the device's capacity are free. */
+  /** Returns whether these amounts of the device's capacity are free. */
   hasCapacity(
     { id, device: { capacity = {} } }: PooledDevice,
     consumed: Amounts | undefined,
@@ -76,7 +76,7 @@ export class DeviceUsage {
     );
   }
 
-  /** Whether the device has its shared counters already, or can get them. */
+  /** Returns whether the device has its shared counters already, or can get them. */
   hasCounters(pooled: PooledDevice): boolean {
     if (this.isInUse(pooled)) return true;
     return this.listCounters(pooled).every(

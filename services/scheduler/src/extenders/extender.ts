@@ -14,8 +14,8 @@ export interface Extender {
   /** Whether scheduling continues without this extender if a call to it fails. */
   readonly ignorable: boolean;
   /**
-   * Whether the extender must be called for a pod with these resource requests: if it manages one
-   * of them, or if it has no list of managed resources.
+   * Returns whether the extender must be called for a pod with these resource requests: if it
+   * manages one of them, or if it has no list of managed resources.
    */
   concerns(resources: ReadonlyMap<string, number>): boolean;
   /** Resolves to the nodes that the extender rejects, with the reasons. */

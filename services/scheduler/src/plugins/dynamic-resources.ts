@@ -36,7 +36,7 @@ function claimNames({ spec, status }: Pod): (string | undefined)[] {
 }
 
 /**
- * Whether a controller still has to create claims for the pod. Until then the pod cannot be
+ * Returns whether a controller still has to create claims for the pod. Until then the pod cannot be
  * scheduled.
  */
 export const awaitsClaims = (pod: Pod): boolean => claimNames(pod).includes(undefined);

@@ -201,7 +201,7 @@ function checkSelected(
 }
 
 /**
- * Whether the cache has caught up with our update of `known`. That update had to follow it
+ * Returns whether the cache has caught up with our update of `known`. That update had to follow it
  * directly, so any other version will do.
  */
 const isNewer = (cached: PersistentVolume | PersistentVolumeClaim, known: typeof cached): boolean =>

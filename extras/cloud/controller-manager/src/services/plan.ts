@@ -17,8 +17,8 @@ export const getBalancerId = ({ metadata }: Stored<Service>): string =>
   `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
 
 /**
- * Whether a Service needs a load balancer from this cloud. Services with a loadBalancerClass are
- * handled by that class's controller.
+ * Returns whether a Service needs a load balancer from this cloud. Services with a
+ * loadBalancerClass are handled by that class's controller.
  */
 export const wantsLoadBalancer = ({ metadata, spec }: Service): boolean =>
   spec?.type === "LoadBalancer" &&

@@ -22,7 +22,7 @@ export interface MemberStatus {
 export interface KindRules {
   apiVersion: string;
   kind: string;
-  /** The desired replica count. Only kinds with this rule can be divided among clusters. */
+  /** Returns the desired replica count. Only kinds with this rule can be divided among clusters. */
   replicas?(object: AnyObject): number;
   podSpec?(object: AnyObject): PodSpec | undefined;
   /** Sets the replica count in place. */

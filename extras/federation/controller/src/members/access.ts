@@ -14,8 +14,8 @@ export interface ApiAccess {
   /** Returns the version of Kubernetes, such as "v1.36.2". */
   version(): Promise<string>;
   /**
-   * Rejects with ServiceUnavailable if the server is unreachable, and with another error if it
-   * reports that it isn't ready.
+   * Checks that the API server is ready. Rejects with ServiceUnavailable if the server is
+   * unreachable, and with another error if it reports that it isn't ready.
    */
   ready(): Promise<void>;
   close(): void;

@@ -19,7 +19,10 @@ export class Kinds {
     this.access = access;
   }
 
-  /** Returns undefined if the server doesn't have this kind. */
+  /**
+   * Returns the resource type of a kind, or undefined if the server doesn't have it. An unknown
+   * kind refreshes discovery, unless that was done recently.
+   */
   async find({
     apiVersion,
     kind,

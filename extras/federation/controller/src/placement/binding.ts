@@ -180,7 +180,7 @@ export function planBinding({
   };
 }
 
-/** Whether the binding must be rescheduled. Divided replicas only move if necessary. */
+/** Returns whether the binding must be rescheduled. Divided replicas only move if necessary. */
 function mustSchedule(
   spec: Spec,
   binding: ResourceBinding | undefined,

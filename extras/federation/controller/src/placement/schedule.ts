@@ -40,7 +40,7 @@ function filterReason(cluster: Stored<Cluster>, spec: Spec): string | undefined 
   return isServed ? undefined : "cluster(s) did not have the API resource";
 }
 
-/** Whether all current target clusters are still feasible. */
+/** Returns whether all current target clusters are still feasible. */
 export const targetsAreFeasible = (spec: Spec, clusters: readonly Stored<Cluster>[]): boolean =>
   clusters.every(
     (cluster) => !has(spec, cluster.metadata.name) || filterReason(cluster, spec) === undefined,
@@ -110,7 +110,7 @@ const scheduled = (clusters: TargetCluster[]): Decision => ({
 });
 
 /**
- * Whether replicas are divided among clusters. Objects without replicas go to all feasible
+ * Returns whether replicas are divided among clusters. Objects without replicas go to all feasible
  * clusters.
  */
 export const isDivided = ({ placement, replicas = 0 }: Spec): boolean =>

@@ -20,7 +20,7 @@ const OPERATORS: Record<string, SelectorOperator> = {
   DoesNotExist: "!",
 };
 
-/** Whether a cluster is selected. Without an affinity, every cluster is. */
+/** Returns whether a cluster is selected. Without an affinity, every cluster is. */
 export function matchesCluster(
   { metadata, spec }: Stored<Cluster>,
   affinity: ClusterAffinity | undefined,

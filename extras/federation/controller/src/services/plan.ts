@@ -16,8 +16,8 @@ const MANAGER = "federation.flotilla.dev";
 const MANAGED_BY = "app.kubernetes.io/managed-by";
 
 /**
- * Whether the federation has written an object for an import. Other implementations of KEP-1645 use
- * the same names and labels.
+ * Returns whether the federation has written an object for an import. Other implementations of
+ * KEP-1645 use the same names and labels.
  */
 export const isImported = ({ metadata }: KubeObject): boolean =>
   metadata.labels?.[MANAGED_BY] === MANAGER;
@@ -197,8 +197,8 @@ export const serviceImport = (
 });
 
 /**
- * Whether an object has all these fields with these values. It may have more, which its API server
- * has set.
+ * Returns whether an object has all these fields with these values. It may have more, which its API
+ * server has set.
  */
 export function covers(live: unknown, desired: unknown): boolean {
   if (typeof desired !== "object" || desired === null) return live === desired;

@@ -112,7 +112,10 @@ class Executor {
     this.applied.delete(key);
   }
 
-  /** Returns false if the cluster rejected an object. */
+  /**
+   * Applies the manifests of a Work to a member cluster. Returns false if the cluster rejected an
+   * object.
+   */
   async apply(work: Work, member: Member, enqueue: (key: string) => void): Promise<boolean> {
     const statuses: ManifestStatus[] = [];
     let failure: string | undefined;

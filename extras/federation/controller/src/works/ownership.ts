@@ -33,9 +33,9 @@ export function withOrigin(
 }
 
 /**
- * Whether an object is deleted with its Work. Otherwise it is released and stays in the cluster.
- * A cluster that leaves keeps what it had before, and all namespaces, because they may contain its
- * own objects.
+ * Returns whether an object is deleted with its Work. Otherwise it is released and stays in the
+ * cluster. A cluster that leaves keeps what it had before, and all namespaces, because they may
+ * contain its own objects.
  */
 export function isDeletedWithWork(
   manifest: KubeObject,

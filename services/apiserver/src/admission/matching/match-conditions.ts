@@ -35,8 +35,8 @@ export class MatchConditions {
   }
 
   /**
-   * Returns "match" if all conditions are true. A single false one means "no match", even if others
-   * fail with an error.
+   * Evaluates the conditions, and returns "match" if all are true. A single false one means "no
+   * match", even if others fail with an error.
    */
   check(bindings: () => Record<string, unknown>): Verdict {
     if (this.empty) return "match";

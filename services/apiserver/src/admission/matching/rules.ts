@@ -97,8 +97,8 @@ function listEquivalentResources(
 }
 
 /**
- * Whether the labels match before or after the request. An object without metadata matches only the
- * empty selector.
+ * Returns whether the labels match before or after the request. An object without metadata matches
+ * only the empty selector.
  */
 export function objectMatches(
   selector: LabelMatcher,
@@ -112,7 +112,7 @@ export function objectMatches(
 }
 
 /**
- * Whether the labels of the object's namespace match, or a Namespace's own labels. Other
+ * Returns whether the labels of the object's namespace match, or a Namespace's own labels. Other
  * cluster-scoped objects always match.
  */
 export function namespaceMatches(

@@ -31,7 +31,7 @@ const getTolerationKey = ({
   tolerationSeconds,
 }: Toleration): string => JSON.stringify([key, operator, value, effect, String(tolerationSeconds)]);
 
-/** Whether `wide` tolerates every taint that `narrow` does, and for at least as long. */
+/** Returns whether `wide` tolerates every taint that `narrow` does, and for at least as long. */
 function isSuperset(wide: Toleration, narrow: Toleration): boolean {
   const anyValue = wide.operator === "Exists";
   if ((wide.key ?? "") !== (narrow.key ?? "") && !(anyValue && !wide.key)) return false;

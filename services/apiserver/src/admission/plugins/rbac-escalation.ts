@@ -47,8 +47,8 @@ export function rbacEscalation({
 }
 
 /**
- * Whether an update changes nothing but owner references and finalizers. The garbage collector does
- * that to roles that it couldn't grant.
+ * Returns whether an update changes nothing but owner references and finalizers. The garbage
+ * collector does that to roles that it couldn't grant.
  */
 function isOnlyMutatingGcFields(object: KubeObject, old: KubeObject): boolean {
   const rest = ({ metadata, ...body }: KubeObject) => {

@@ -68,14 +68,15 @@ export function setters(pod: boolean, containers: readonly Container[]): string 
 }
 
 /**
- * Whether the pod is exempt from checks of Linux settings. Since version 1.25, Windows pods are.
+ * Returns whether the pod is exempt from checks of Linux settings. Since version 1.25, Windows pods
+ * are.
  */
 export const isWindows = ({ os }: PodSpec, minor: number): boolean =>
   minor >= 25 && os?.name === "windows";
 
 /**
- * Whether a pod runs in its own user namespace. Its root user is unprivileged on the host, so since
- * version 1.35 fewer checks apply.
+ * Returns whether a pod runs in its own user namespace. Its root user is unprivileged on the host,
+ * so since version 1.35 fewer checks apply.
  */
 export const hasUserNamespace = ({ hostUsers }: PodSpec, minor: number): boolean =>
   minor >= 35 && hostUsers === false;

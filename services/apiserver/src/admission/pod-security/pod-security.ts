@@ -19,7 +19,7 @@ const IGNORED_SUBRESOURCES = new Set([
   "proxy",
   "status",
 ]);
-/** At most this many existing pods are checked when a namespace gets a stricter level. */
+/** The maximum number of existing pods to check when a namespace gets a stricter level. */
 const MAX_CHECKED_PODS = 3_000;
 const AUDIT = "pod-security.kubernetes.io/";
 
@@ -113,8 +113,8 @@ function evaluatePod(
 }
 
 /**
- * Whether an update changes an image or adds a container. Other updates of a running pod are
- * allowed under any level.
+ * Returns whether an update changes an image or adds a container. Other updates of a running pod
+ * are allowed under any level.
  */
 function isSignificantUpdate(pod: Pod, old: Pod): boolean {
   const images = ({ spec }: Pod) => (spec ? listContainers(spec).map(({ image }) => image) : []);

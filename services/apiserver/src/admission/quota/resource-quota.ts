@@ -30,7 +30,10 @@ const CHARGED_ON_UPDATE = new Set(["services", "persistentvolumeclaims"]);
 /** Kinds that quotas don't count, as in upstream. */
 const UNCOUNTED = new Set(["events", "bindings"]);
 
-/** Whether activeDeadlineSeconds was set or unset, which moves the pod to another quota scope. */
+/**
+ * Returns whether activeDeadlineSeconds was set or unset, which moves the pod to another quota
+ * scope.
+ */
 const changesScope = (
   { operation, definition }: AdmissionAttributes,
   object: KubeObject,

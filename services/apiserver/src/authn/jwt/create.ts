@@ -70,7 +70,7 @@ export class JwtAuthenticator {
     this.reload?.stop();
   }
 
-  /** Whether anonymous requests to this path are allowed. */
+  /** Returns whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean {
     const { enabled, conditions = [] } = this.anonymous ?? {
       enabled: this.settings.anonymous ?? true,

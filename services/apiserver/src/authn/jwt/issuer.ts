@@ -59,7 +59,9 @@ export class Issuer {
     this.algorithms = algorithms;
   }
 
-  /** Whether the token's `iss` claim names this issuer. The signature isn't verified yet. */
+  /**
+   * Returns whether the token's `iss` claim names this issuer. The signature isn't verified yet.
+   */
   isNamedIn(token: string): boolean {
     try {
       return normalizeIssuer(decodeJwt(token)) === this.document.url;

@@ -21,8 +21,8 @@ export function boundUser(
   if (!bound?.namespace || !bound.serviceaccount) return undefined;
   const { namespace, serviceaccount, pod, secret, node } = bound;
   /**
-   * Whether the object still exists. A pod that is being deleted may need its token while it shuts
-   * down.
+   * Returns whether the object still exists. A pod that is being deleted may need its token while
+   * it shuts down.
    */
   const exists = (resource: BoundKind, within: string, { name, uid }: Reference): boolean => {
     const metadata = cachedObject(store, resource, within, name)?.metadata;

@@ -28,7 +28,9 @@ export interface BoundClaims {
   pod?: Reference;
   secret?: Reference;
   node?: Reference;
-  /** From this time on, the client should have replaced the token. It is still accepted. */
+  /**
+   * The time from which the client should have replaced the token, although it is still accepted.
+   */
   warnafter?: number;
 }
 

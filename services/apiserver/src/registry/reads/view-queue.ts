@@ -27,23 +27,26 @@ export class ViewQueue {
   private waiting: Step[] = [];
   private converting = false;
 
-  /** @param watch is flushed after each webhook response, and closed if the webhook fails */
+  /**
+   * Creates an empty queue for one watch.
+   * @param watch is flushed after each webhook response, and closed if the webhook fails
+   */
   constructor(def: ResourceDefinition, watch: { flush(): void; end(error?: unknown): void }) {
     this.def = def;
     this.watch = watch;
   }
 
   /**
-   * Whether the client uses the version in which the objects are stored, so that they needn't be
-   * added here.
+   * Returns whether the client uses the version in which the objects are stored, so that they
+   * needn't be added here.
    */
   get unchanged(): boolean {
     return !this.def.storage?.fromStored;
   }
 
   /**
-   * Whether everything that was added has been sent. Otherwise a bookmark would promise events that
-   * the client hasn't got yet.
+   * Returns whether everything that was added has been sent. Otherwise a bookmark would promise
+   * events that the client hasn't got yet.
    */
   get idle(): boolean {
     return !this.converting;

@@ -226,9 +226,9 @@ export async function deleteObject(
 }
 
 /**
- * Whether a deletion is forced on a pod that may still be running. Its grace period of 0 is then
- * stored before it is removed, as in upstream, because a DELETED event only has the last stored
- * state, and the kubelet would wait for the spec's grace period.
+ * Returns whether a deletion is forced on a pod that may still be running. Its grace period of 0 is
+ * then stored before it is removed, as in upstream, because a DELETED event only has the last
+ * stored state, and the kubelet would wait for the spec's grace period.
  */
 const skipsGracePeriod = (
   { strategy }: ResourceDefinition,

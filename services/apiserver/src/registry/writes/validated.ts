@@ -64,7 +64,8 @@ export async function runValidation(
 }
 
 /**
- * Does what `beforeCreate` and `beforeUpdate` do, with limits, and without blocking other requests.
+ * Prepares and validates an object as `beforeCreate` and `beforeUpdate` do, but with limits and
+ * without blocking other requests.
  * @returns messages for Warning headers
  * @throws ApiError Invalid, RequestEntityTooLarge or Timeout
  */

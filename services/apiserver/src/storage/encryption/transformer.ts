@@ -31,7 +31,10 @@ export class Transformer {
   /** Called when there are new keys, since they may decrypt values that couldn't be read before. */
   onReplaced: () => void = () => {};
 
-  /** @param getGroupResource maps the resource segment of an etcd key to its group and resource */
+  /**
+   * Creates a transformer that starts with these encryption rules.
+   * @param getGroupResource maps the resource segment of an etcd key to its group and resource
+   */
   constructor(
     rules: readonly Rule[],
     getGroupResource: (storageResource: string) => GroupResource,

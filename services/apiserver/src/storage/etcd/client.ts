@@ -24,7 +24,7 @@ export interface EtcdConfig extends EndpointConfig {
   maxHistory?: number;
 }
 
-/** With `failover`, the shortest and the longest timeout of an attempt. */
+/** The shortest and the longest timeout of an attempt, if `failover` is set. */
 const ATTEMPT_MS = 1_000;
 const MAX_ATTEMPT_MS = 5_000;
 /** A write can succeed after one of the leader's syncs, while a read waits for up to four. */
@@ -47,18 +47,22 @@ const RETRIABLE = new Set<Code>([
 ]);
 
 /**
- * Whether a failed write may have been applied nevertheless, because only its response was lost.
+ * Returns whether a failed write may have been applied nevertheless, because only its response was
+ * lost.
  */
 export const isOutcomeUnknown = (error: unknown): boolean =>
   RETRIABLE.has((error as RpcError).code);
 
-/** Whether etcd gave up waiting for a leader. The channel's own timeouts have another message. */
+/**
+ * Returns whether etcd gave up waiting for a leader. The channel's own timeouts have another
+ * message.
+ */
 function isNotProposed(error: unknown): boolean {
   const { code, message } = error as RpcError;
   return code === Code.DEADLINE_EXCEEDED && message === "context deadline exceeded";
 }
 
-/** Whether etcd rejected a write because of its size. */
+/** Returns whether etcd rejected a write because of its size. */
 export function isTooLarge(error: unknown): boolean {
   const { code, message } = error as RpcError;
   if (code === Code.INVALID_ARGUMENT) return message === "etcdserver: request is too large";
@@ -71,7 +75,7 @@ export function isTooLarge(error: unknown): boolean {
  */
 const roundUpToSeconds = (durationMs: number): number => Math.ceil(durationMs / 1000) * 1000;
 
-/** As the end of a range, this means that the range has no upper limit. */
+/** The range end that means that the range has no upper limit. */
 export const EVERYTHING = Buffer.from([0]);
 
 /** A stream of changes from the member at `address`. */

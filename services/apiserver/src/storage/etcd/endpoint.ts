@@ -48,7 +48,10 @@ export class Endpoint {
     this.channel = new Channel(target, { clock, tls, tracer, ...policy });
   }
 
-  /** During the backoff, the error of the last attempt. `channel` must not be used then. */
+  /**
+   * Returns the error of the last attempt during the backoff, and undefined otherwise. `channel`
+   * must not be used during the backoff.
+   */
   get backoffError(): RpcError | undefined {
     const { backoff } = this;
     return backoff && this.clock.monotonic() < backoff.untilMs ? backoff.error : undefined;

@@ -125,7 +125,7 @@ export class Feed {
     if (state.phase === "watching") state.cancel();
   }
 
-  /** Time since the feed was last confirmed to be in sync with etcd. */
+  /** Returns the time since the feed was last confirmed to be in sync with etcd. */
   get silenceMs(): number {
     return this.clock.monotonic() - this.lastSyncedMs;
   }

@@ -12,7 +12,10 @@ export class ReadIndex {
   private running: Promise<void> | undefined;
   private next: Promise<void> | undefined;
 
-  /** @param sync reads etcd's revision and waits until the cache has reached it */
+  /**
+   * Creates a read index whose waiting reads share calls of `sync`.
+   * @param sync reads etcd's revision and waits until the cache has reached it
+   */
   constructor(sync: () => Promise<void>) {
     this.sync = sync;
   }

@@ -111,8 +111,8 @@ export const BUNDLE = {
 };
 
 /**
- * Whether device files that the container creates must be unusable, since they would expose the
- * node's disks. containerd uses a device cgroup for this, which a node may not have, so all
+ * Returns whether device files that the container creates must be unusable, since they would expose
+ * the node's disks. containerd uses a device cgroup for this, which a node may not have, so all
  * writable mounts get the flag nodev instead. In a user namespace, mknod(2) fails anyway.
  */
 export const needsNodev = ({

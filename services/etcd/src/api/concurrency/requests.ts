@@ -77,8 +77,8 @@ export const getRangeEnd = (prefix: Bytes): Bytes =>
 export const getPrefix = (name: Buffer): Bytes => `${name.toString("latin1")}/`;
 
 /**
- * The key of a lock's or an election's contender: the prefix and its lease in hexadecimal. So each
- * lease is one contender.
+ * Returns the key of a lock's or an election's contender: the prefix and its lease in hexadecimal.
+ * So each lease is one contender.
  */
 export const contenderKey = (prefix: Bytes, lease: string): Bytes =>
   prefix + BigInt(lease).toString(16);

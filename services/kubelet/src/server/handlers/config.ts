@@ -25,8 +25,8 @@ function formatEviction({ eviction }: KubeletConfig) {
 }
 
 /**
- * /configz: returns the kubelet's configuration, with the field names of KubeletConfiguration
- * (kubelet.config.k8s.io/v1beta1).
+ * Serves /configz, which returns the kubelet's configuration, with the field names of
+ * KubeletConfiguration (kubelet.config.k8s.io/v1beta1).
  */
 export const configzHandler =
   (config: KubeletConfig): Handler =>

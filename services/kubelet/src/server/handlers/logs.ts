@@ -10,7 +10,7 @@ import { findPod, type HandlerDeps, logContainerId } from "../find.ts";
 import { type Handler, HttpError, TEXT } from "../http.ts";
 
 /**
- * /containerLogs/NAMESPACE/POD/CONTAINER: returns the log for `kubectl logs`.
+ * Serves /containerLogs/NAMESPACE/POD/CONTAINER, which returns the log for `kubectl logs`.
  * @param stream reads the log at a path
  */
 export const containerLogsHandler =

@@ -7,7 +7,7 @@ import { type Handler, respondJson } from "../http.ts";
 
 const list = (items: object[]) => ({ kind: "PodList", apiVersion: "v1", metadata: {}, items });
 
-/** /pods: lists the pods that should run on this node, with their status. */
+/** Serves /pods, which lists the pods that should run on this node, with their status. */
 export const podsHandler =
   ({ workers, status }: Pick<KubeletComponents, "workers" | "status">): Handler =>
   async (_request, response) => {
@@ -16,8 +16,8 @@ export const podsHandler =
   };
 
 /**
- * /runningpods/: lists everything that the runtime runs, including pods that the kubelet doesn't
- * know.
+ * Serves /runningpods/, which lists everything that the runtime runs, including pods that the
+ * kubelet doesn't know.
  */
 export const runningPodsHandler =
   ({ runtime }: Pick<WorkerDeps, "runtime">): Handler =>

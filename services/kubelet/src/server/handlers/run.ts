@@ -2,8 +2,8 @@ import { findRunning, type RuntimeHandlerDeps } from "../find.ts";
 import { type Handler, HttpError, TEXT } from "../http.ts";
 
 /**
- * POST /run: runs a command and returns its output. The parameter `cmd` contains the command's
- * arguments, separated by spaces.
+ * Serves POST /run, which runs a command and returns its output. The parameter `cmd` contains the
+ * command's arguments, separated by spaces.
  */
 export const runHandler =
   (components: RuntimeHandlerDeps): Handler =>

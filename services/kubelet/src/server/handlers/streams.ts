@@ -6,8 +6,8 @@ import { findRunning, findSandbox, type RuntimeHandlerDeps } from "../find.ts";
 import { type HandlerRequest, HttpError, type UpgradeHandler } from "../http.ts";
 
 /**
- * /exec and /attach: proxy the client to the runtime's streaming server. The kubelet doesn't
- * inspect the data.
+ * Serves /exec and /attach, which proxy the client to the runtime's streaming server. The kubelet
+ * doesn't inspect the data.
  */
 export const commandHandler =
   (components: RuntimeHandlerDeps, kind: "exec" | "attach"): UpgradeHandler =>
@@ -34,8 +34,8 @@ export const commandHandler =
   };
 
 /**
- * /portForward: connects the client to ports of a pod, including those that only listen on its
- * loopback address.
+ * Serves /portForward, which connects the client to ports of a pod, including those that only
+ * listen on its loopback address.
  */
 export const portForwardHandler =
   (components: RuntimeHandlerDeps): UpgradeHandler =>

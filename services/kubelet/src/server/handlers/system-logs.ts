@@ -23,7 +23,10 @@ async function serveLogQuery(
   response.end(missing.map((name) => `\nlog not found for ${name}\n`).join(""));
 }
 
-/** /logs/: serves the files in the node's log directory, which also contains the pod logs. */
+/**
+ * Serves /logs/, which exposes the files in the node's log directory, which also contains the pod
+ * logs.
+ */
 export const systemLogsHandler =
   (podLogsDirectory: string, enableQueries: boolean): Handler =>
   async ({ path, query }, response) => {

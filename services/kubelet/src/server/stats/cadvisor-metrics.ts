@@ -206,8 +206,8 @@ const NETWORK: [name: string, help: string, value: (counters: InterfaceCounters)
 const SANDBOX_IMAGE = "pause";
 
 /**
- * /metrics/cadvisor: returns metrics with cAdvisor's names and labels, which dashboards and alerts
- * expect.
+ * Renders the metrics of /metrics/cadvisor with cAdvisor's names and labels, which dashboards and
+ * alerts expect.
  */
 export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): string {
   const { atMs, pods } = usage;

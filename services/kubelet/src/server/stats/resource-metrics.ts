@@ -1,7 +1,7 @@
 import { counter, formatMetrics, gauge, type Sample } from "@flotilla/base/prometheus.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
-/** /metrics/resource: returns the few metrics that metrics-server needs. */
+/** Renders /metrics/resource, which has the few metrics that metrics-server needs. */
 export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsage): string {
   const ofPod = (value: (pod: PodUsage) => number): Sample[] =>
     pods.map((pod) => ({

@@ -42,8 +42,8 @@ export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResourc
 }
 
 /**
- * Whether a container may have been resized while the kubelet was down, without a trace in the
- * status. The status has no resources for a container that wasn't created yet.
+ * Returns whether a container may have been resized while the kubelet was down, without a trace in
+ * the status. The status has no resources for a container that wasn't created yet.
  */
 export const mayHideResize = (pod: Pod, status: PodStatus): boolean =>
   Number(pod.metadata.generation ?? 0) > 1 &&

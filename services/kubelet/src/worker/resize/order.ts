@@ -13,7 +13,7 @@ export interface PendingResize {
 
 const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 
-/** Whether the resize needs no additional resources. */
+/** Returns whether the resize needs no additional resources. */
 function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
   const requested = podRequests(desired.spec);
   const current = podRequests(allocated.spec);

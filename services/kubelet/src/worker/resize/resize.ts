@@ -222,7 +222,10 @@ const inherited = (
   limits: { ...pod?.limits, ...containerResources?.limits },
 });
 
-/** Whether the container's resizePolicy requires a restart if one of these resources changes. */
+/**
+ * Returns whether the container's resizePolicy requires a restart if one of these resources
+ * changes.
+ */
 function needsRestart(
   container: Container,
   before: Requirements,

@@ -36,8 +36,8 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
 }
 
 /**
- * Whether the request can change resources. An existing pod's resources only change through the
- * subresource `resize`.
+ * Returns whether the request can change resources. An existing pod's resources only change through
+ * the subresource `resize`.
  */
 function appliesTo(
   { definition, operation, subresource }: AdmissionAttributes,
