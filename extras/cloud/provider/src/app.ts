@@ -44,7 +44,7 @@ export interface CloudConfig {
   groups: readonly GroupConfig[];
   loadBalancerAddresses: readonly AddressRange[];
   /** CIDRs of the clients whose source IP a load balancer can preserve. */
-  visible: readonly string[];
+  visibleClients: readonly string[];
 }
 
 /** Creates the simulated cloud and serves its API. */
@@ -58,7 +58,7 @@ export async function createCloud(
   const groups = new NodeGroups(config.groups, { instances, store, clock, log });
   const balancers = new LoadBalancers(
     { ...deps, instances },
-    { pool: config.loadBalancerAddresses, visible: config.visible },
+    { pool: config.loadBalancerAddresses, visibleClients: config.visibleClients },
   );
   const routes = new Routes({ store, instances, apply: deps.route });
   const faults = new Faults(clock);

@@ -63,7 +63,7 @@ async function startCloud(t: TestContext) {
       zones: ["a", "b"].map((id) => ({ id, region: "r" })),
       groups: [parseGroup("pool=0:2:small")],
       loadBalancerAddresses: parseAddressRanges("10.0.0.1-10.0.0.2"),
-      visible: ["10.9.9.9/32"],
+      visibleClients: ["10.9.9.9/32"],
     },
   );
 

@@ -23,7 +23,7 @@ export interface LoadBalancerConfig {
    * CIDRs of the clients whose source IP can be preserved. Cluster nodes are excluded, since they
    * would reply to each other directly, bypassing the load balancer.
    */
-  visible: readonly string[];
+  visibleClients: readonly string[];
 }
 
 interface Deps {
@@ -80,7 +80,9 @@ export class LoadBalancers {
   async publish(): Promise<void> {
     const instances = await this.deps.instances.list();
     this.deps.publish(
-      this.list().flatMap((balancer) => buildRelayRules(balancer, instances, this.config.visible)),
+      this.list().flatMap((balancer) =>
+        buildRelayRules(balancer, instances, this.config.visibleClients),
+      ),
     );
   }
 }
@@ -92,7 +94,7 @@ export class LoadBalancers {
  */
 export function chooseAddresses(
   { address: requested, ipFamilies }: LoadBalancerSpec,
-  before: readonly string[],
+  current: readonly string[],
   taken: ReadonlySet<string>,
   pool: readonly AddressRange[],
 ): string[] {
@@ -120,7 +122,7 @@ export function chooseAddresses(
   }
 
   return ranges.map((range) => {
-    const preferred = requested && inAddressRange(range, requested) ? [requested] : before;
+    const preferred = requested && inAddressRange(range, requested) ? [requested] : current;
     const found =
       preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ??
       firstFreeAddress(range, taken);
@@ -141,13 +143,13 @@ export function chooseAddresses(
 export function buildRelayRules(
   balancer: LoadBalancer,
   instances: readonly Instance[],
-  visible: readonly string[],
+  visibleClients: readonly string[],
 ): LoadBalancerRule[] {
   const members = instances.filter(({ id }) => balancer.instances.includes(id));
   return balancer.addresses.flatMap((address) => {
-    const isSame = (other: string) => getIpFamily(other) === getIpFamily(address);
+    const isSameFamily = (other: string) => getIpFamily(other) === getIpFamily(address);
     const targets = members
-      .map(({ addresses }) => addresses.find(isSame))
+      .map(({ addresses }) => addresses.find(isSameFamily))
       .filter((target) => target !== undefined)
       .sort();
     return balancer.listeners.map(({ protocol, port, instancePort }) => ({
@@ -160,7 +162,7 @@ export function buildRelayRules(
       ...(balancer.affinitySeconds ? { affinityMs: balancer.affinitySeconds * 1000 } : {}),
       ...(balancer.sourceRanges.length > 0 ? { sources: balancer.sourceRanges } : {}),
       ...(balancer.preserveClientIp
-        ? { preserveSource: visible.filter((range) => isSame(range)) }
+        ? { preserveSource: visibleClients.filter((range) => isSameFamily(range)) }
         : {}),
       healthPort: balancer.healthPort,
     }));

@@ -101,7 +101,7 @@ await runMain(
         zones: flags.zones.map((id) => ({ id, region: flags.region })),
         groups: flags["node-groups"].map(parseGroup),
         loadBalancerAddresses: parseAddressRanges(flags["load-balancer-addresses"]),
-        visible: flags["visible-clients"],
+        visibleClients: flags["visible-clients"],
       },
     );
 

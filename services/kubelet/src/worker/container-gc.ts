@@ -20,18 +20,20 @@ export function collectableContainers(observed: ObservedPod): {
   sandboxes: string[];
 } {
   const seen = new Map<string, number>();
-  const containers = observed.containers.filter((c) => {
-    const count = (seen.get(c.name) ?? 0) + 1;
-    seen.set(c.name, count);
-    return count > KEPT_PER_CONTAINER && c.state !== "running";
+  const containers = observed.containers.filter((container) => {
+    const count = (seen.get(container.name) ?? 0) + 1;
+    seen.set(container.name, count);
+    return count > KEPT_PER_CONTAINER && container.state !== "running";
   });
   const kept = new Set(
-    observed.containers.filter((c) => !containers.includes(c)).map((c) => c.sandboxId),
+    observed.containers
+      .filter((container) => !containers.includes(container))
+      .map((container) => container.sandboxId),
   );
   const sandboxes = observed.sandboxes
     .slice(1)
-    .filter((s) => !s.ready && !kept.has(s.id))
-    .map((s) => s.id);
+    .filter((sandbox) => !sandbox.ready && !kept.has(sandbox.id))
+    .map((sandbox) => sandbox.id);
   return { containers, sandboxes };
 }
 
@@ -42,7 +44,7 @@ export async function garbageCollectPod(
   observed: ObservedPod,
 ): Promise<void> {
   const old = collectableContainers(observed);
-  for (const c of old.containers) await removeContainer(deps, pod, c);
+  for (const container of old.containers) await removeContainer(deps, pod, container);
   for (const id of old.sandboxes) await deps.runtime.removePodSandbox(id);
 }
 
@@ -69,10 +71,14 @@ export async function removePodFromRuntime(
   };
   await deps.starts.remove(pod, async () => {
     await Promise.all(
-      observed.containers.map((c) => deps.runtime.removeContainer(c.id).catch(ignoreNotFound)),
+      observed.containers.map((container) =>
+        deps.runtime.removeContainer(container.id).catch(ignoreNotFound),
+      ),
     );
     await Promise.all(
-      observed.sandboxes.map((s) => deps.runtime.removePodSandbox(s.id).catch(ignoreNotFound)),
+      observed.sandboxes.map((sandbox) =>
+        deps.runtime.removePodSandbox(sandbox.id).catch(ignoreNotFound),
+      ),
     );
   });
   await deps.host.files.removeLogDirectory(podLogDirectory(deps.logDirectory, pod));

@@ -45,10 +45,10 @@ export async function prepareDevices(
   const waiting = claims.filter(({ status }) => devicesToPrepare(status?.allocation).length > 0);
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
-  const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
+  const involvedObject = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
   deps
     .recorder(getSchedulerName(pod))
-    .event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
+    .event(involvedObject, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
     for (const claim of waiting) await waitForBindingConditions(deps, claim, pod, signal);
   } catch (error) {
@@ -67,9 +67,9 @@ async function waitForBindingConditions(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
-  const endMs =
+  const deadlineMs =
     (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
-  const polling = { timeoutMs: endMs - clock.now(), intervalMs: POLL_INTERVAL_MS, signal };
+  const polling = { timeoutMs: deadlineMs - clock.now(), intervalMs: POLL_INTERVAL_MS, signal };
   const isDone = await waitFor(clock, polling, async () => {
     const claim = await client.get(ResourceClaims, name, { namespace });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) {
