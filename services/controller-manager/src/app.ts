@@ -35,8 +35,8 @@ export function createControllerManager(
   const metrics = createMetrics();
   const manager = new Manager(deps, {
     dropManagedFields: true,
-    onStartedLeading: () => metrics.leader(true),
-    onStoppedLeading: () => metrics.leader(false),
+    onStartedLeading: () => metrics.setLeader(true),
+    onStoppedLeading: () => metrics.setLeader(false),
   });
   const shared = { ...deps, informers: manager.informers, config, metrics: metrics.reconcilers };
   for (const { name, account, rateFactors, start } of selectControllers(config.controllers)) {

@@ -7,7 +7,7 @@ import { Counter, Gauge, Registry } from "prom-client";
 export function createMetrics(): {
   registry: Registry;
   reconcilers: ReconcilerMetrics;
-  leader: (isLeader: boolean) => void;
+  setLeader: (isLeader: boolean) => void;
 } {
   const registry = new Registry();
   const registers = [registry];
@@ -39,6 +39,6 @@ export function createMetrics(): {
       reconciled: (name, result) => outcomes.inc({ name, result }),
       slowed: (name) => slowed.inc({ name }),
     },
-    leader: (isLeader) => leading.set({ name: "kube-controller-manager" }, isLeader ? 1 : 0),
+    setLeader: (isLeader) => leading.set({ name: "kube-controller-manager" }, isLeader ? 1 : 0),
   };
 }

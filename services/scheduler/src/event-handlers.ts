@@ -61,7 +61,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     } else if (old?.status?.nominatedNodeName) {
       nominations.remove(pod);
     }
-    queue.set(pod, old !== undefined && podChanged(pod, old));
+    queue.set(pod, { changed: old !== undefined && podChanged(pod, old) });
     // The capacity that was reserved for the pod is free for others now.
     if (
       old?.status?.nominatedNodeName &&
@@ -79,7 +79,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
   const onPodTerminating = (pod: Pod, old?: Pod) => {
     if (cache.isAssumed(pod) || isGated(pod) || awaitsClaims(pod)) return onPodDelete(pod);
     nominations.remove(pod);
-    queue.set(pod, false);
+    queue.set(pod, { changed: false });
     if (old?.status?.nominatedNodeName) queue.onClusterEvent("pod-removed");
     deps.notify();
   };

@@ -27,13 +27,13 @@ function setUp() {
 
 test("pods with higher priority come first, then older ones", () => {
   const { queue, pop } = setUp();
-  for (const p of [pod("a"), pod("b", 5), pod("c"), pod("d", 5)]) queue.set(p, false);
+  for (const p of [pod("a"), pod("b", 5), pod("c"), pod("d", 5)]) queue.set(p, { changed: false });
   assert.deepEqual([pop(), pop(), pop(), pop(), pop()], ["b", "d", "a", "c", undefined]);
 });
 
 test("an unschedulable pod waits for an event that its plugins are registered for, and for its backoff", () => {
   const { clock, queue, fit, pop } = setUp();
-  queue.set(pod("a"), false);
+  queue.set(pod("a"), { changed: false });
   pop();
   queue.failed(pod("a"), fit);
   queue.onClusterEvent("node-changed");
@@ -50,7 +50,7 @@ test("an unschedulable pod waits for an event that its plugins are registered fo
 
 test("the backoff doubles up to ten seconds", () => {
   const { clock, queue, pop } = setUp();
-  queue.set(pod("a"), false);
+  queue.set(pod("a"), { changed: false });
   const backoffs = [];
   for (let i = 0; i < 6; i++) {
     pop();
@@ -63,7 +63,7 @@ test("the backoff doubles up to ten seconds", () => {
 
 test("an unschedulable pod without relevant events is retried after five minutes", () => {
   const { clock, queue, fit, pop } = setUp();
-  queue.set(pod("a"), false);
+  queue.set(pod("a"), { changed: false });
   pop();
   queue.failed(pod("a"), fit);
   clock.advance(299_999);
@@ -74,11 +74,11 @@ test("an unschedulable pod without relevant events is retried after five minutes
 
 test("an updated pod is retried, and a removed pod never returns", () => {
   const { clock, queue, fit, pop } = setUp();
-  queue.set(pod("a"), false);
+  queue.set(pod("a"), { changed: false });
   pop();
   queue.failed(pod("a"), fit);
   clock.advance(1_000);
-  queue.set(pod("a", 9), true);
+  queue.set(pod("a", 9), { changed: true });
   assert.equal(pop(), "a");
   queue.remove(pod("a"));
   queue.failed(pod("a"), fit);
@@ -94,7 +94,7 @@ test("an updated pod is retried, and a removed pod never returns", () => {
 function withUnschedulable(...pods: Pod[]) {
   const s = setUp();
   for (const p of pods) {
-    s.queue.set(p, false);
+    s.queue.set(p, { changed: false });
     s.pop();
     s.queue.failed(p, s.fit);
     s.queue.allowEarly(p);
@@ -107,7 +107,7 @@ test("requeued pods skip their backoff when no other pod is ready", () => {
   assert.equal(pop(), undefined, "nothing has changed yet");
   queue.onClusterEvent("pod-removed");
   assert.equal(queue.nextWakeMs(), 0);
-  queue.set(pod("new"), false);
+  queue.set(pod("new"), { changed: false });
   assert.deepEqual([pop(), pop(), pop(), pop()], ["new", "b", "a", undefined]);
 });
 
@@ -134,9 +134,9 @@ test("a pod never skips the backoff after an error", () => {
 
 test("a pod that was updated during its attempt is retried without an event", () => {
   const { clock, queue, fit, pop } = setUp();
-  queue.set(pod("a"), false);
+  queue.set(pod("a"), { changed: false });
   pop();
-  queue.set(pod("a"), true);
+  queue.set(pod("a"), { changed: true });
   queue.failed(pod("a"), fit);
   clock.advance(2_000);
   assert.equal(pop(), "a");

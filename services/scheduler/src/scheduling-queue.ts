@@ -110,7 +110,7 @@ export class SchedulingQueue {
   /**
    * Adds or updates a pending pod. If it is unschedulable and `changed` is true, it is requeued.
    */
-  set(pod: Pod, changed: boolean): void {
+  set(pod: Pod, { changed }: { changed: boolean }): void {
     const key = podKey(pod);
     const entry = this.entries.get(key);
 

@@ -460,7 +460,7 @@ export class EtcdStore {
   /** Reports a request that has just been sent to `onRequest` when it ends. */
   private measured<T>(operation: string, key: string, request: Promise<T>): Promise<T> {
     const startedMs = this.clock.monotonic();
-    const report = (failed: boolean) =>
+    const report = ({ failed }: { failed: boolean }) =>
       this.onRequest?.(
         operation,
         resourceOfKey(key),
@@ -468,8 +468,8 @@ export class EtcdStore {
         failed,
       );
     request.then(
-      () => report(false),
-      () => report(true),
+      () => report({ failed: false }),
+      () => report({ failed: true }),
     );
     return request;
   }

@@ -134,7 +134,7 @@ function runtimeInfo({ network, cgroups }: ProcessContext) {
       const problem = await network.problem();
       const limits = cgroups.problem;
       return [
-        condition("RuntimeReady", true, "", ""),
+        { type: "RuntimeReady", status: true, reason: "", message: "" },
         condition("NetworkReady", !problem, "NetworkPluginNotReady", problem ?? ""),
         condition("ProcessLimitsEnforced", !limits, "CgroupsUnavailable", limits ?? ""),
       ];

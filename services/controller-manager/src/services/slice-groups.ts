@@ -145,7 +145,7 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
       protocol: p.protocol ?? "TCP",
     }));
 
-    const add = (addresses: typeof subset.addresses, ready: boolean) => {
+    const add = (addresses: typeof subset.addresses, { ready }: { ready: boolean }) => {
       for (const { ip, hostname, nodeName, targetRef } of addresses ?? []) {
         const addressType = getIpFamily(ip);
         const key = addressType + JSON.stringify(ports);
@@ -161,8 +161,8 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
       }
     };
 
-    add(subset.addresses, true);
-    add(subset.notReadyAddresses, false);
+    add(subset.addresses, { ready: true });
+    add(subset.notReadyAddresses, { ready: false });
   }
 
   return [...groups.values()];

@@ -106,7 +106,7 @@ export class Replica {
         this.maybeCampaignEarly();
         this.schedule();
       },
-      down: (id, refused) => {
+      down: (id, { refused }) => {
         this.node.reportUnreachable(id);
         if (id !== this.node.leader) return;
         this.leaderDisconnected = true;

@@ -14,7 +14,7 @@ const message = { type: "timeout-now", from: 1, to: 2, term: 3 } as const;
 function open(port: number, calls: string[], options?: Partial<PeerOptions>): Peer {
   const events = {
     up: () => void calls.push("up"),
-    down: (refused: boolean) => void calls.push(refused ? "refused" : "down"),
+    down: ({ refused }: { refused: boolean }) => void calls.push(refused ? "refused" : "down"),
     removed: () => void calls.push("removed"),
   };
   return new Peer([`http://127.0.0.1:${port}`], {

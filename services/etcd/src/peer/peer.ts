@@ -52,7 +52,7 @@ export interface PeerEvents {
    * Called when the connection was lost or could not be established. `refused` means ECONNREFUSED:
    * the peer's process has exited.
    */
-  down(refused: boolean): void;
+  down(cause: { refused: boolean }): void;
   /** Called when the peer reports that this member has been removed from the cluster. */
   removed(): void;
 }
@@ -211,7 +211,7 @@ export class Peer {
     const refused =
       state.kind === "connecting" &&
       (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
-    this.options.events.down(refused);
+    this.options.events.down({ refused });
     // If the connection was up, reconnect immediately: the result shows whether the process has
     // exited.
     if (state.kind === "up" && this.options.clock.monotonic() - state.sinceMs > STEADY_MS) {

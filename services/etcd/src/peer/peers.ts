@@ -49,7 +49,7 @@ export class Peers implements PeerTransport {
       };
       const events = {
         up: () => this.events.up(id),
-        down: (refused: boolean) => this.events.down(id, refused),
+        down: (cause: { refused: boolean }) => this.events.down(id, cause),
         removed: () => this.events.removed(id),
       };
 

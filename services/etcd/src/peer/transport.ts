@@ -8,7 +8,7 @@ export interface PeersEvents {
    * Called when the connection to a peer was lost or could not be established. `refused` means
    * ECONNREFUSED: the peer's process has exited.
    */
-  down(id: NodeId, refused: boolean): void;
+  down(id: NodeId, cause: { refused: boolean }): void;
   /**
    * Called when the member `by` reports that this one has been removed. The local log may not show
    * it yet.

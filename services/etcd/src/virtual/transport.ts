@@ -154,7 +154,7 @@ export class SimTransport implements PeerTransport {
       this.network.simulator.after(delayMs, () => {
         this.broken(id, link, connection);
         const refused = !silently && !cut && !this.network.host(url) && link.state === "connecting";
-        if (refused) this.enter(() => this.events.down(id, true));
+        if (refused) this.enter(() => this.events.down(id, { refused: true }));
       });
     });
   }
@@ -222,7 +222,7 @@ export class SimTransport implements PeerTransport {
     link.state = "connecting";
     link.connection = undefined;
     connection?.close();
-    this.enter(() => this.events.down(id, false));
+    this.enter(() => this.events.down(id, { refused: false }));
     this.connect(id, link);
   }
 

@@ -50,19 +50,19 @@ export function buildProfile(
   const score = plugins["score"] ?? {};
   const postFilterSet = plugins["postFilter"] ?? {};
 
-  const isOn = (set: PluginSet, name: string, before: boolean) =>
-    find(set, name) !== undefined || (before && !has(set.disabled, name));
+  const isOn = (set: PluginSet, name: string, { byDefault }: { byDefault: boolean }) =>
+    find(set, name) !== undefined || (byDefault && !has(set.disabled, name));
 
   const configured = defaults.flatMap(({ plugin, weight }) => {
     const { name } = plugin;
-    const general = isOn(multiPoint, name, true);
-    const filters = isOn(filter, name, general);
-    const scores = isOn(score, name, general);
+    const general = isOn(multiPoint, name, { byDefault: true });
+    const filters = isOn(filter, name, { byDefault: general });
+    const scores = isOn(score, name, { byDefault: general });
     if (!filters && !scores) return [];
 
     const given = find(score, name)?.weight || find(multiPoint, name)?.weight || weight;
     const configuredPlugin = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
-    const filtering = isOn(postFilterSet, name, true)
+    const filtering = isOn(postFilterSet, name, { byDefault: true })
       ? configuredPlugin
       : withoutPostFilter(configuredPlugin);
     return [
@@ -83,7 +83,9 @@ export function buildProfile(
   return {
     schedulerName,
     plugins: configured,
-    preempts: isOn(postFilterSet, PREEMPTION, isOn(multiPoint, PREEMPTION, true)),
+    preempts: isOn(postFilterSet, PREEMPTION, {
+      byDefault: isOn(multiPoint, PREEMPTION, { byDefault: true }),
+    }),
     nodesToScorePercent: document.percentageOfNodesToScore ?? nodesToScorePercent,
   };
 }

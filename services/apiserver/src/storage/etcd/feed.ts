@@ -152,9 +152,9 @@ export class Feed {
   waitFor(revision: number, timeoutMs: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {
-      const limit = this.clock.setTimeout(() => finish(false), timeoutMs);
-      const waiter = { revision, resolve: () => finish(true) };
-      const finish = (reached: boolean) => {
+      const limit = this.clock.setTimeout(() => finish({ reached: false }), timeoutMs);
+      const waiter = { revision, resolve: () => finish({ reached: true }) };
+      const finish = ({ reached }: { reached: boolean }) => {
         limit.cancel();
         if (!reached) this.waiters = this.waiters.filter((w) => w !== waiter);
         resolve(reached);
