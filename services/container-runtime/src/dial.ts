@@ -8,7 +8,7 @@ import { inNetwork } from "@flotilla/linux/netns/namespace.ts";
  * Connects to a port on a pod's loopback interface, as containerd does for port-forward: first over
  * IPv4, and then over IPv6. So it passes neither NetworkPolicies nor a service mesh's redirection.
  * @param network the file of the pod's network namespace, or undefined for the node's
- * @throws CriError
+ * @throws CriError if neither address accepts the connection
  */
 export async function dialPod(network: string | undefined, port: number): Promise<Socket> {
   const errors: string[] = [];

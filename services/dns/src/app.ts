@@ -34,7 +34,7 @@ export interface Dns {
   synced(): Promise<void>;
   /**
    * Applies a Corefile, or the default one if undefined. Returns the unsupported directives.
-   * @throws CorefileError
+   * @throws CorefileError if the Corefile is invalid
    * @param files contents of other files that it may reference, by base name
    */
   configure(corefile: string | undefined, files?: Readonly<Record<string, string>>): string[];

@@ -102,7 +102,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
 
 /**
  * Validates and returns the value of --bcrypt-cost.
- * @throws FlagError
+ * @throws FlagError if the cost is out of range
  */
 function checkBcryptCost(cost: number): number {
   if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST) {
@@ -141,7 +141,7 @@ function parseTlsFlags(
 /**
  * Parses the retention as etcd does. For the mode "periodic" it is a duration or a number of hours,
  * for "revision" a number of revisions.
- * @throws FlagError
+ * @throws FlagError if the mode or the retention is invalid
  */
 function parseCompaction(mode: string, retention: string): EtcdConfig["compaction"] {
   if (mode !== "periodic" && mode !== "revision") {
@@ -168,7 +168,7 @@ function parseCompaction(mode: string, retention: string): EtcdConfig["compactio
 
 /**
  * Reads the tracing settings from the flags. Returns undefined if tracing is off.
- * @throws FlagError
+ * @throws FlagError if the address or the sampling rate is invalid
  */
 export function getTracing(f: Flags<typeof FLAGS>): TracingSettings | undefined {
   if (!f["enable-distributed-tracing"]) return undefined;

@@ -9,7 +9,7 @@ const RETRY_MS = 10_000;
 
 /**
  * Parses "pool=0:5:small": name, minimum size, maximum size and instance type.
- * @throws Error
+ * @throws Error if the text has another form, or the minimum exceeds the maximum
  */
 export function parseGroup(text: string): GroupConfig {
   const match = /^([a-z][a-z0-9]{0,5})=(\d+):(\d+)(?::([a-z]+))?$/.exec(text);

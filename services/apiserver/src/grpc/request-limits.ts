@@ -30,7 +30,7 @@ const MAX_TAG = 2 ** 32 - 1;
 
 /**
  * Counts the fields of a request and of its `ref`, which is field 1 and the only embedded message.
- * @throws WireError
+ * @throws WireError if the request is malformed or has too many fields
  */
 function checkFieldCount(bytes: Buffer): void {
   let left = MAX_FIELDS;

@@ -17,7 +17,7 @@ export async function connectDocker(endpoint: string): Promise<Docker> {
 
 /**
  * Sets the client's API version. It must be repeated if the daemon may have been upgraded.
- * @throws CriError
+ * @throws CriError if the daemon is unreachable or has no supported API version
  */
 export async function negotiate(docker: Docker, endpoint: string): Promise<void> {
   const what = "cannot connect to the Docker daemon";

@@ -267,7 +267,7 @@ function listDevices({
 
 /**
  * Rejects settings that Docker supports but the process runtime doesn't.
- * @throws CriError
+ * @throws CriError if the container requests a Localhost AppArmor profile
  */
 function rejectUnsupported({ linux }: ContainerConfig): void {
   const { apparmor } = linux?.securityContext ?? {};

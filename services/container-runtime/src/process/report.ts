@@ -9,7 +9,7 @@ const MAX_REPORT_CHARACTERS = 16 * 1024;
 /**
  * Reads what the child of a container's monitor writes to fd 3: the line "main <stat line>", or an
  * error message. Resolves to that process, and closes the stream.
- * @throws CriError
+ * @throws CriError if the setup fails or times out
  */
 export function readReport(
   clock: Clock,

@@ -76,7 +76,7 @@ const quantity = (milli: number, format: "DecimalSI" | "BinarySI" = "DecimalSI")
 
 /**
  * Returns how many replicas one metric needs.
- * @throws MetricError
+ * @throws MetricError if the metric is invalid or cannot be read
  */
 export async function measure(
   metric: MetricSpec,

@@ -35,7 +35,7 @@ interface Token {
 /**
  * Parses a Corefile (https://coredns.io/manual/configuration).
  * @param files what `import` can name in /etc/coredns, by base name
- * @throws CorefileError
+ * @throws CorefileError if the Corefile or one of its imports is invalid
  */
 export function parseCorefile(text: string, files: Files = {}): ServerBlock[] {
   let imported = 0;

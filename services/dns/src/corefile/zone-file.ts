@@ -18,7 +18,7 @@ const NAME_AT: { [type: string]: number } = { CNAME: 0, NS: 0, PTR: 0, SRV: 3 };
 
 /**
  * Parses the plugin's directive and its zone file.
- * @throws CorefileError
+ * @throws CorefileError if the directive or the zone file is invalid
  */
 export function readZoneFile(
   { args, block, line }: Directive,

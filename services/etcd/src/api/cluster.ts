@@ -170,7 +170,7 @@ const isStarted = (replica: Replica, id: number) =>
  * Checks that a member may be added, as etcd's strict reconfiguration check does. A new voter
  * raises the quorum before it starts, so the started members must form that quorum without it, and
  * all of them must be active.
- * @throws RpcError
+ * @throws RpcError if too few members are started or active
  */
 function checkCanAdd(replica: Replica, voter: boolean): void {
   const { voters } = replica.node.conf;
@@ -185,7 +185,7 @@ function checkCanAdd(replica: Replica, voter: boolean): void {
 /**
  * Checks that a member can be removed. The remaining voters must have a quorum of started members.
  * Unless the removed member is down, they must also have a quorum of active members.
- * @throws RpcError
+ * @throws RpcError if too few members would be started or active
  */
 function checkCanRemove(replica: Replica, removedId: number): void {
   const left = replica.node.conf.voters.filter((id) => id !== removedId);

@@ -13,7 +13,7 @@ const JWT_OPTIONS = ["sign-method", "pub-key", "priv-key", "ttl"];
 
 /**
  * Parses `--auth-token`: `simple`, or `jwt,pub-key=…,priv-key=…,sign-method=…,ttl=…`.
- * @throws FlagError
+ * @throws FlagError if the token type or an option is invalid
  */
 export function parseTokenSpec(text: string): TokenSpec {
   const [kind, ...pairs] = text.split(",");

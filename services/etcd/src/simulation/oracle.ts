@@ -24,7 +24,7 @@ export class Oracle {
   /**
    * Checks what this store has written since the last call. Called after every step of the
    * simulation.
-   * @throws Violation
+   * @throws ViolationError
    */
   observe(member: string, store: Store): void {
     const from = this.seen.get(store) ?? 0;

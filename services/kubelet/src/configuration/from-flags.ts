@@ -20,7 +20,7 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /**
  * Builds the configuration from the flags. Generates a serving certificate if they specify none.
- * @throws FlagError
+ * @throws FlagError if a flag has an invalid value
  */
 export async function buildKubeletConfig(
   flags: KubeletFlags,
@@ -196,7 +196,7 @@ function parseChoice<const T extends string>(flag: string, text: string, known: 
 
 /**
  * Checks the period against upstream's limits.
- * @throws FlagError
+ * @throws FlagError unless the period is between 1 and 300 seconds
  */
 function restartPeriodMs(periodMs: number): number {
   if (periodMs >= 1_000 && periodMs <= 300_000) return periodMs;

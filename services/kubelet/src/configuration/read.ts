@@ -25,7 +25,7 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
 
 /**
  * Replaces --config with the flags that its file specifies. Command-line flags take precedence.
- * @throws FlagError
+ * @throws FlagError if the file cannot be read or is invalid
  */
 export function withConfigFile(
   argv: readonly string[],

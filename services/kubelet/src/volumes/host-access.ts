@@ -15,7 +15,7 @@ import type { VolumePlan } from "./plan.ts";
 /**
  * Checks that a volume is in its pod's directory, or is a provisioned directory in `volumesDir`.
  * Static pods may have any volume.
- * @throws Error
+ * @throws Error if the volume gives access to other files of the host
  */
 export function requireConfinedVolume(
   volumesDir: string,

@@ -150,7 +150,7 @@ export class VolumeManager {
   /**
    * Finds the sources of all volumes. If a claim can't be used yet, the whole pod waits, and the
    * message names all such volumes.
-   * @throws SyncError
+   * @throws SyncError if a volume cannot be resolved
    */
   private async resolve(
     pod: Pod,

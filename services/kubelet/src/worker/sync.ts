@@ -268,7 +268,7 @@ function noUserNamespaces(deps: Pick<WorkerDeps, "node">, handler: string): Sync
 
 /**
  * Lets drivers prepare the devices that the pod claims.
- * @throws SyncError
+ * @throws SyncError if the devices cannot be prepared
  */
 async function prepareClaims(deps: Pick<WorkerDeps, "claims">, pod: Pod): Promise<void> {
   await deps.claims?.prepare(pod).catch((error) => {

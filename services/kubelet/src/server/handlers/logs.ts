@@ -91,7 +91,7 @@ const STREAMS: Record<string, LogStreamName | undefined> = {
 
 /**
  * Parses the parameters of PodLogOptions. `tail` is an older name of `tailLines`.
- * @throws HttpError
+ * @throws HttpError if a parameter is malformed or out of range
  */
 export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const number = (name: string, min: number): number | undefined => {
