@@ -14,11 +14,11 @@ export const BUILTIN_GATEWAY_CONTROLLER = "flotilla.dev/gateway";
  */
 export const FALLBACK_INGRESS_CLASS = "nginx";
 
-/** The name of an Ingress's class, which older manifests give in an annotation. */
+/** Returns the name of an Ingress's class, which older manifests give in an annotation. */
 export const getIngressClass = ({ spec, metadata }: Ingress): string | undefined =>
   spec?.ingressClassName ?? metadata.annotations?.["kubernetes.io/ingress.class"];
 
-/** Whether Flotilla's built-in proxy serves an Ingress. */
+/** Returns whether Flotilla's built-in proxy serves an Ingress. */
 export function isBuiltinIngress(
   ingress: Ingress,
   findClass: (name: string) => IngressClass | undefined,

@@ -27,7 +27,9 @@ export function newestDefault<T extends { metadata: ObjectMeta }>(
     )[0];
 }
 
-/** A column with the names of classes. The default class appears as "standard (default)". */
+/**
+ * Returns a column with the names of classes. The default class appears as "standard (default)".
+ */
 export const classNameColumn = <T extends KubeObject>(keys: readonly string[]): TableColumn<T> => ({
   ...nameColumn<T>(),
   cell: ({ metadata }) => `${metadata.name ?? ""}${isDefault(metadata, keys) ? " (default)" : ""}`,

@@ -108,8 +108,8 @@ export const statusSubresource = <T>(
 });
 
 /**
- * Like `statusSubresource`, for kinds whose labels, annotations, finalizers and owners can't be
- * changed through the status.
+ * Works like `statusSubresource`, for kinds whose labels, annotations, finalizers and owners can't
+ * be changed through the status.
  */
 export const statusOnlySubresource: typeof statusSubresource = (kind, strategy) => ({
   ...statusSubresource(kind, strategy),

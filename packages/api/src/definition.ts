@@ -79,7 +79,10 @@ export interface UpdateStrategy<T = any> {
 
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Strategy<T = any> extends UpdateStrategy<T> {
-  /** @param warn adds a Warning header about the submitted object */
+  /**
+   * Adjusts a new object in place, before it is validated.
+   * @param warn adds a Warning header about the submitted object
+   */
   prepareForCreate?(obj: T, ctx: WriteContext, warn: (text: string) => void): void;
   /** Runs on create, and on update before validateUpdate. */
   validate?(obj: T, errors: FieldErrors): void;
@@ -342,7 +345,7 @@ export interface ResourceDefinition<T extends KubeObject = any> {
 export interface Definitions {
   find(group: string, version: string, resource: string): ResourceDefinition | undefined;
   /**
-   * Like `find`, for a built-in resource that is always served.
+   * Works like `find`, for a built-in resource that is always served.
    * @throws InvariantError if it isn't
    */
   get(group: string, version: string, resource: string): ResourceDefinition;

@@ -199,7 +199,7 @@ export class FieldErrors {
     for (const error of errors) this.list.push(error);
   }
 
-  /** Like `append`, but one placeholder stands for all errors beyond the response limit. */
+  /** Works like `append`, but one placeholder stands for all errors beyond the response limit. */
   appendUntilFull(errors: readonly FieldError[]): void {
     for (const { type, field, message } of errors) {
       const isLast = this.isFull;

@@ -78,7 +78,7 @@ const NODE_ADDRESSES = 256;
  */
 export const hollowPodSubnet = (n: number): string => `${240 + (n >> 3)}.${(n & 7) << 5}.0.0/11`;
 
-/** Whether an address, with or without a port, is in one of these subnets. */
+/** Returns whether an address, with or without a port, is in one of these subnets. */
 export const isHollowPodAddress = (address: string): boolean => /^(24\d|25[0-5])\./.test(address);
 
 /** Fills in the defaults. Size and taint follow the node in kwok's documentation. */

@@ -161,7 +161,8 @@ function beforeWrite(def: ResourceDefinition, write: Write, ctx: WriteContext): 
 }
 
 /**
- * The first step of `beforeCreate` and `beforeUpdate`, which changes the object.
+ * Prepares an object for a write, in place. This is the first step of `beforeCreate` and
+ * `beforeUpdate`.
  * @returns its warnings, unless `ctx.warn` takes them
  */
 export function prepareWrite(
@@ -175,7 +176,8 @@ export function prepareWrite(
 }
 
 /**
- * The second step, which changes nothing. So it can be interrupted, and repeated on a copy.
+ * Validates a prepared object. This second step changes nothing, so it can be interrupted, and
+ * repeated on a copy.
  * @throws ApiError Invalid, with a cause for each field
  */
 export function validateWrite(
@@ -191,7 +193,7 @@ export function validateWrite(
 }
 
 /**
- * The last step, which completes a valid object.
+ * Completes a valid object, as the last step of a write.
  * @returns messages for Warning headers
  */
 export function finishWrite(
@@ -409,8 +411,8 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
 }
 
 /**
- * Whether the specs of two objects differ. Upstream's semantic equality treats empty and nil lists
- * as equal, and compares quantities by value.
+ * Returns whether the specs of two objects differ. Upstream's semantic equality treats empty and
+ * nil lists as equal, and compares quantities by value.
  */
 function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
   const getSpec = (of: KubeObject) =>
@@ -549,7 +551,7 @@ function checkPreconditions(
   }
 }
 
-/** Whether the resource is `namespaces`. Upstream has separate code for their deletion. */
+/** Returns whether the resource is `namespaces`. Upstream has separate code for their deletion. */
 const isNamespace = ({ group, resource }: ResourceDefinition): boolean =>
   group === "" && resource === "namespaces";
 

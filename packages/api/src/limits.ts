@@ -58,7 +58,10 @@ export class ValueBudget {
     this.left = max;
   }
 
-  /** @throws ApiError RequestEntityTooLarge */
+  /**
+   * Subtracts a number of keys and values from the budget, and fails if too few were left.
+   * @throws ApiError RequestEntityTooLarge
+   */
   charge(values: number): void {
     this.left -= values;
     if (this.left < 0) throw tooLarge(`limit is ${MAX_VALUES} keys and values`);

@@ -226,7 +226,7 @@ export const byteLength = (text: string): number =>
   BEYOND_ASCII.test(text) ? ENCODER.encode(text).length : text.length;
 
 /**
- * Whether a resource is an extended one such as "nvidia.com/gpu", which is outside the
+ * Returns whether a resource is an extended one such as "nvidia.com/gpu", which is outside the
  * kubernetes.io domain.
  */
 export const isExtendedResourceName = (name: string): boolean =>

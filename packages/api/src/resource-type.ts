@@ -53,9 +53,9 @@ export const getApiGroup = (apiVersion: string): string =>
   apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")));
 
 /**
- * Whether a reference, such as an owner reference, names an object of this type. Kinds of different
- * groups may have the same name. The version doesn't matter, because all versions of a kind show
- * the same objects.
+ * Returns whether a reference, such as an owner reference, names an object of this type. Kinds of
+ * different groups may have the same name. The version doesn't matter, because all versions of a
+ * kind show the same objects.
  */
 export const isOfType = (
   ref: { apiVersion: string; kind: string },

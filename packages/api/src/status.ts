@@ -106,7 +106,10 @@ export function isApiError(error: unknown, ...reasons: StatusReason[]): error is
   );
 }
 
-/** Whether the API server refused to create an object because its namespace is being deleted. */
+/**
+ * Returns whether the API server refused to create an object because its namespace is being
+ * deleted.
+ */
 export function isNamespaceTerminating(error: unknown): boolean {
   return (
     isApiError(error) &&

@@ -60,7 +60,7 @@ export const documentToTree = (document: Document, lineCounter: LineCounter): un
   toTree(document, new Limits(lineCounter, { allowsDuplicates: true }));
 
 /**
- * Like `parseYamlDocuments`, for a text with one document. Returns null if there is none.
+ * Works like `parseYamlDocuments`, for a text with one document. Returns null if there is none.
  * @throws YamlError
  */
 export function parseYaml(text: string, options?: YamlOptions): unknown {
@@ -69,7 +69,7 @@ export function parseYaml(text: string, options?: YamlOptions): unknown {
   return documents[0] ?? null;
 }
 
-/** Like `parseYaml`, but returns undefined if the text is invalid. */
+/** Works like `parseYaml`, but returns undefined if the text is invalid. */
 export function tryParseYaml(text: string): unknown {
   try {
     return parseYaml(text);

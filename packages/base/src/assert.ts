@@ -21,8 +21,8 @@ export function unreachable(value: never): never {
 const BUG_TYPES = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
 
 /**
- * Whether the JavaScript engine has thrown this error. Its message is about our code, so it means
- * nothing to a user.
+ * Returns whether the JavaScript engine has thrown this error. Its message is about our code, so it
+ * means nothing to a user.
  */
 export const isProgrammingError = (error: unknown): error is Error =>
   BUG_TYPES.some((type) => error instanceof type);

@@ -7,7 +7,10 @@ export function toBase64(bytes: Uint8Array): string {
   return btoa(binary);
 }
 
-/** @throws DOMException if the text is not base64 */
+/**
+ * Decodes base64 text into bytes.
+ * @throws DOMException if the text is not base64
+ */
 export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const binary = atob(text);
   const bytes = new Uint8Array(binary.length);

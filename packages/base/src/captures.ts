@@ -22,7 +22,7 @@ export function captures<N extends number>(
   return match ? checkCaptures(match, mandatory) : undefined;
 }
 
-/** Like `captures`, for all matches of a pattern with the flag `g`. */
+/** Works like `captures`, for all matches of a pattern with the flag `g`. */
 export function allCaptures<N extends number>(
   pattern: RegExp,
   text: string,

@@ -9,9 +9,9 @@ export interface Clock {
    * the real event loop.
    */
   readonly isSimulated?: boolean;
-  /** Wall-clock time in milliseconds since the Unix epoch. May jump. */
+  /** Returns wall-clock time in milliseconds since the Unix epoch. May jump. */
   now(): number;
-  /** Monotonic time in milliseconds from an arbitrary origin; never goes back. */
+  /** Returns monotonic time in milliseconds from an arbitrary origin; never goes back. */
   monotonic(): number;
   /** Calls `fn` once after `delayMs`; the returned timer can be cancelled. */
   setTimeout(fn: () => void, delayMs: number): Timer;

@@ -71,6 +71,7 @@ export class ConnectionLimiter {
   private timer: Timer | undefined;
 
   /**
+   * Starts to apply the limits to the server's new connections.
    * @param clock needed by servers that accept large headers, which Node buffers before the server
    *   sees the request
    */

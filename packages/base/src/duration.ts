@@ -47,7 +47,7 @@ export function parseDurationNanos(text: string): bigint | undefined {
   return text.startsWith("-") ? -nanos : nanos;
 }
 
-/** Like parseDurationNanos, but returns milliseconds. */
+/** Works like parseDurationNanos, but returns milliseconds. */
 export function parseDuration(text: string): number | undefined {
   const nanos = parseDurationNanos(text);
   return nanos === undefined
@@ -68,6 +68,6 @@ export function formatDurationNanos(nanos: number): string {
   return `${hours > 0 ? `${hours}h` : ""}${hours > 0 || minutes > 0 ? `${minutes}m` : ""}${seconds}s`;
 }
 
-/** Like formatDurationNanos, but takes milliseconds. */
+/** Works like formatDurationNanos, but takes milliseconds. */
 export const formatDuration = (durationMs: number): string =>
   formatDurationNanos(Math.round(durationMs * 1e6));

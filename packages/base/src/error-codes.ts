@@ -1,4 +1,6 @@
-/** Whether `error` is one of Node's system errors with one of these codes, such as ENOENT. */
+/**
+ * Returns whether `error` is one of Node's system errors with one of these codes, such as ENOENT.
+ */
 export function hasErrorCode(error: unknown, ...codes: readonly string[]): boolean {
   return (
     typeof error === "object" &&

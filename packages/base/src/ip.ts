@@ -77,7 +77,7 @@ export const getIpFamily = (text: string): IpFamily => (text.includes(":") ? "IP
 /** Formats a hostname or an address for use in a URL: "10.0.0.1", "[fd00::1]". */
 export const urlHost = (host: string): string => (host.includes(":") ? `[${host}]` : host);
 
-/** Like Go's net.JoinHostPort: "10.0.0.1:80", "[fd00::1]:80". */
+/** Works like Go's net.JoinHostPort: "10.0.0.1:80", "[fd00::1]:80". */
 export const joinHostPort = (host: string, port: number): string => `${urlHost(host)}:${port}`;
 
 /**
@@ -95,7 +95,7 @@ export function parseCidr(text: string): IpRange | undefined {
 }
 
 /**
- * Like `parseCidr`, for constants and validated input (Go's netip.MustParsePrefix).
+ * Works like `parseCidr`, for constants and validated input (Go's netip.MustParsePrefix).
  * @throws Error if the CIDR is invalid
  */
 export function mustParseCidr(text: string): IpRange {
@@ -107,7 +107,7 @@ export function mustParseCidr(text: string): IpRange {
 export const formatCidr = ({ bits, address, prefix }: IpRange): string =>
   `${formatIp({ bits, value: address })}/${prefix}`;
 
-/** The number of addresses in a CIDR. */
+/** Returns the number of addresses in a CIDR. */
 export const countAddresses = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
 
 /** Returns the nth address of a CIDR; 0 is the network address. */

@@ -43,7 +43,7 @@ export class KeyedMutex<K = string> {
     return this.mutexes.size;
   }
 
-  /** Like Mutex.runExclusive. Functions with different keys run concurrently. */
+  /** Works like Mutex.runExclusive. Functions with different keys run concurrently. */
   runExclusive<T>(key: K, work: () => T | Promise<T>): Promise<T> {
     const mutex = this.mutexes.get(key) ?? new Mutex();
     this.mutexes.set(key, mutex);

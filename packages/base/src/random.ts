@@ -37,7 +37,7 @@ const UUID = toCharCodes("00000000-0000-0000-0000-000000000000");
 /** The offset of each byte's two hex digits. */
 const OFFSETS = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 
-/** A random UUID (version 4, RFC 4122). */
+/** Returns a random UUID (version 4, RFC 4122). */
 export function uuid(random: Random): string {
   const b = random.bytes(16);
   b[6] = (b[6]! & 0x0f) | 0x40;
@@ -52,8 +52,8 @@ export function uuid(random: Random): string {
 const NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
 /**
- * A random suffix, as generateName adds it. The alphabet has no vowels, so that the suffix spells
- * no words (apimachinery util/rand).
+ * Returns a random suffix, as generateName adds it. The alphabet has no vowels, so that the suffix
+ * spells no words (apimachinery util/rand).
  */
 export function randomName(random: Random, length = 5): string {
   return Array.from({ length }, () => NAME_ALPHABET[randomInt(random, NAME_ALPHABET.length)]).join(
@@ -61,7 +61,7 @@ export function randomName(random: Random, length = 5): string {
   );
 }
 
-/** A seeded generator (mulberry32) for simulations and tests: same seed, same sequence. */
+/** Returns a seeded generator (mulberry32) for simulations and tests: same seed, same sequence. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   const next = () => {

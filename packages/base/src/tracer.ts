@@ -43,6 +43,9 @@ export interface SpanOptions {
 
 export interface Span {
   setAttributes(attributes: SpanAttributes): void;
-  /** @param error why the operation has failed, if it has */
+  /**
+   * Ends the span.
+   * @param error why the operation has failed, if it has
+   */
   end(error?: string): void;
 }

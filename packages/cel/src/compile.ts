@@ -59,7 +59,10 @@ export interface Program {
   evaluate(bindings: Readonly<Record<string, unknown>>, options?: EvaluateOptions): Value;
 }
 
-/** @throws CompileError that lists all errors */
+/**
+ * Parses and type-checks a CEL expression, and returns the program that evaluates it.
+ * @throws CompileError that lists all errors
+ */
 export function compile(expression: string, options: CompileOptions): Program {
   return check(expression, options).program;
 }

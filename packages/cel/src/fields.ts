@@ -2,8 +2,8 @@ import type { Node } from "./ast.ts";
 import { parse } from "./parser.ts";
 
 /**
- * Whether a valid expression reads a field of a variable, as `claims.email` does, also with `?` or
- * has().
+ * Returns whether a valid expression reads a field of a variable, as `claims.email` does, also with
+ * `?` or has().
  */
 export function readsField(expression: string, variable: string, field: string): boolean {
   const visit = (part: unknown): boolean => {

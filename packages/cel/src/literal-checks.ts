@@ -18,7 +18,11 @@ const PARSERS = new Map<string, [number, (text: string) => unknown]>([
 const getStringLiteral = (node: Node | undefined): string | undefined =>
   node?.kind === "const" && typeof node.value === "string" ? node.value : undefined;
 
-/** @param args the arguments of a call of the function `name`. A receiver is the first one */
+/**
+ * Reports a call's literal argument if the function could never parse it, such as a malformed
+ * format string.
+ * @param args the arguments of a call of the function `name`. A receiver is the first one
+ */
 export function checkLiterals(
   compiler: Compiler,
   name: string,

@@ -31,7 +31,7 @@ const SHAPES: Record<string, Shape> = {
   "transformMapEntry/4": { macro: "transformMapEntry", variables: 2, filtered: true },
 };
 
-/** The error about a macro that is used wrongly. */
+/** Returns the error about a macro that is used wrongly. */
 const misused = ({ at }: Node, message: string): Issue => ({ at, message });
 
 /**

@@ -20,6 +20,7 @@ const MAX_CHAIN = 1_000;
 const RELATIONS = new Set(["==", "!=", "<", "<=", ">", ">=", "in"]);
 
 /**
+ * Parses a CEL expression into a syntax tree.
  * @param binds whether cel.bind is a macro
  * @throws CompileError with the first syntax error
  */

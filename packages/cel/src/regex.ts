@@ -15,7 +15,10 @@ const MAX_PATTERN_CHARS = 10_000;
 const isLimitError = (error: unknown): error is Error =>
   error instanceof RegexBudgetError || error instanceof RegexSizeError;
 
-/** @throws EvaluationError with the message of Go's regexp; RegexBudgetError; RegexSizeError */
+/**
+ * Compiles a regular expression for use in a CEL expression.
+ * @throws EvaluationError with the message of Go's regexp; RegexBudgetError; RegexSizeError
+ */
 export function compileRegex(pattern: string): ReturnType<typeof compilePattern> {
   if (pattern.length > MAX_PATTERN_CHARS) throw new RegexSizeError();
   try {

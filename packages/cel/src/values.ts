@@ -119,7 +119,10 @@ export abstract class MapValue {
 export class EntryMap extends MapValue {
   private readonly entries = new Map<string, { key: Value; value: Value }>();
 
-  /** @throws EvaluationError if the key exists already or its type isn't allowed for keys */
+  /**
+   * Adds an entry with a new key.
+   * @throws EvaluationError if the key exists already or its type isn't allowed for keys
+   */
   add(key: Value, value: Value): void {
     const { size } = this;
     this.set(key, value);
@@ -127,7 +130,10 @@ export class EntryMap extends MapValue {
       throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
     }
   }
-  /** @throws EvaluationError if the key's type isn't allowed for keys */
+  /**
+   * Adds an entry, or replaces the one with the same key.
+   * @throws EvaluationError if the key's type isn't allowed for keys
+   */
   set(key: Value, value: Value): void {
     const name = keyName(key);
     if (name === undefined || typeof key === "number") {

@@ -5,7 +5,7 @@ import type { ClientConfig, Credentials, ReadFile } from "./kubeconfig.ts";
 export interface TokenSource {
   /** Returns undefined if the client has no token, for example because it has a certificate. */
   current(): string | undefined | Promise<string>;
-  /** Called when the server has rejected the token, so that the next call can use a new one. */
+  /** Discards a token that the server has rejected, so that the next call can use a new one. */
   invalidate(): void;
 }
 

@@ -20,7 +20,10 @@ export const rateLimitFlags = ({ perSecond, burst }: RateLimit) =>
     },
   }) as const;
 
-/** @throws Error if the limit would let no request pass */
+/**
+ * Returns the rate limit that --kube-api-qps and --kube-api-burst set.
+ * @throws Error if the limit would let no request pass
+ */
 export function readRateLimit(flags: Record<"kube-api-qps" | "kube-api-burst", number>): RateLimit {
   const { "kube-api-qps": perSecond, "kube-api-burst": burst } = flags;
   if (perSecond === 0) throw new Error("--kube-api-qps must not be 0");

@@ -56,9 +56,9 @@ export const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
 const CLIENT_GO_RESET_MS = 120_000;
 
 /**
- * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the
- * objects and then watching from that resourceVersion. A closed watch is resumed from the last
- * version seen. It relists if the server no longer has that version (Expired).
+ * Runs a reflector (client-go's ListAndWatch), which keeps a sink in sync with the server by
+ * listing the objects and then watching from that resourceVersion. A closed watch is resumed from
+ * the last version seen. It relists if the server no longer has that version (Expired).
  */
 export async function reflect<T>(
   deps: ReflectorDeps,

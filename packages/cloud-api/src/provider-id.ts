@@ -8,7 +8,7 @@ export const PROVIDER = "flotilla";
 export const DISK_DRIVER = "disk.flotilla.dev";
 
 /**
- * The path of a volume's device, relative to the root directory of the node to which it is
+ * Returns the path of a volume's device, relative to the root directory of the node to which it is
  * attached.
  */
 export const devicePath = (volume: string): string => `dev/disk/by-id/flotilla-${volume}`;

@@ -54,7 +54,8 @@ export const getBuildCopy = (stateDir: string): Build => ({
 });
 
 /**
- * Whether a build is part of Flotilla's container image, which never changes, and needs no copy.
+ * Returns whether a build is part of Flotilla's container image, which never changes, and needs no
+ * copy.
  */
 export const isInImage = ({ dist }: Build): boolean =>
   dist === NODE_INSTALL.dist && existsSync(`${FLOTILLA_PATHS.installation}/start.sh`);
@@ -101,7 +102,8 @@ export async function copyBuild(build: Build, stateDir: string): Promise<void> {
 }
 
 /**
- * Whether a cluster has a copy of which no file is missing or cut off, as after a power failure.
+ * Returns whether a cluster has a copy of which no file is missing or cut off, as after a power
+ * failure.
  */
 export function hasIntactCopy(stateDir: string): boolean {
   const sizes = readSizes(stateDir);
@@ -110,7 +112,9 @@ export function hasIntactCopy(stateDir: string): boolean {
   return sizes.has(NODE) && [...sizes].every(hasSize);
 }
 
-/** Whether a cluster has an intact copy of this build. Node.js is only compared by its size. */
+/**
+ * Returns whether a cluster has an intact copy of this build. Node.js is only compared by its size.
+ */
 export function isCopyOf(build: Build, stateDir: string): boolean {
   const sizes = readSizes(stateDir);
   const files = listFiles(build);

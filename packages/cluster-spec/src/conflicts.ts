@@ -164,8 +164,8 @@ export function checkConflicts(desired: DesiredCluster, circumstances: Circumsta
 const hasEntries = (values: object = {}): boolean => Object.keys(values).length > 0;
 
 /**
- * Whether a document sets flags of any component. The load balancer's flags don't count, because it
- * runs outside of the nodes.
+ * Returns whether a document sets flags of any component. The load balancer's flags don't count,
+ * because it runs outside of the nodes.
  */
 function hasComponentFlags({ flags = {}, nodes = [] }: ClusterDocument): boolean {
   const { [COMPONENTS.relay.field]: _, ...components } = flags;

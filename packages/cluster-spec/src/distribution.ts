@@ -59,7 +59,7 @@ export interface Distribution {
   findBinary(component: string, node?: string): Binary | undefined;
   /** Returns a program's path on the host, or undefined if it is Flotilla's. */
   findNodeProgram(name: (typeof NODE_PROGRAMS)[number], node?: string): string | undefined;
-  /** Whether the components have a flag that Flotilla's have. */
+  /** Returns whether the components have a flag that Flotilla's have. */
   hasFlag(name: string): boolean;
   /** Converts the arguments for Flotilla's component, each of the form --name=value. */
   adaptArgs(component: string, args: readonly string[]): string[];

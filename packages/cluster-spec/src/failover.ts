@@ -200,7 +200,7 @@ export interface FailoverSpec extends DistributionSpec {
   readonly federation?: boolean;
 }
 
-/** Whether a cluster runs a process that has the flag of a shortcut, and can act on it. */
+/** Returns whether a cluster runs a process that has the flag of a shortcut, and can act on it. */
 function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean {
   const { cloud, federation } = spec;
   if (!getDistribution(spec).hasFlag(flag)) return false;
@@ -254,9 +254,9 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
 }
 
 /**
- * Whether a flag's value makes failover faster than upstream's default. A boolean flag is faster if
- * it is on, and a duration or a number of seconds if it is shorter. A default of 0 means that there
- * is no limit.
+ * Returns whether a flag's value makes failover faster than upstream's default. A boolean flag is
+ * faster if it is on, and a duration or a number of seconds if it is shorter. A default of 0 means
+ * that there is no limit.
  */
 function isFaster(value: string, upstream: string): boolean {
   if (upstream === "false") return /^(1|t|true)$/i.test(value);

@@ -12,8 +12,8 @@ export interface Install {
 }
 
 /**
- * The directories with Node.js and the bundles. Components with a restricted file system need at
- * least these.
+ * Returns the directories with Node.js and the bundles. Components with a restricted file system
+ * need at least these.
  */
 export const getInstallDirs = (install: Install): string[] => [
   ...new Set([dirname(install.node), install.dist]),

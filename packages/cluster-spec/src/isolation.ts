@@ -22,8 +22,8 @@ const LABEL = /^[a-z0-9_]([-a-z0-9_]{0,61}[a-z0-9_])?$/;
 const LOOPBACK = ["127.0.0.0/8", "::1/128"];
 
 /**
- * Whether a lowercase text is a DNS name without a final dot. Underscores are allowed, as in the
- * names of SRV records and of Compose services. A mistyped IPv4 address is no name.
+ * Returns whether a lowercase text is a DNS name without a final dot. Underscores are allowed, as
+ * in the names of SRV records and of Compose services. A mistyped IPv4 address is no name.
  */
 export const isHostName = (name: string): boolean =>
   name.length <= MAX_NAME_LENGTH &&

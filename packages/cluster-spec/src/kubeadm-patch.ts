@@ -114,7 +114,7 @@ export interface JsonPatchEntry {
 const ADDABLE =
   /^(\/[a-zA-Z]+){1,2}\/((certSANs|extraVolumes)\/-|(extra|kubeletExtra)Args\/[-a-z\d]+)$/;
 
-/** Like `parseKubeadmPatch`, for a JSON patch (RFC 6902). */
+/** Works like `parseKubeadmPatch`, for a JSON patch (RFC 6902). */
 export function parseKubeadmJsonPatch(
   { group, version, kind, patch = "" }: JsonPatchEntry,
   path: string,

@@ -62,7 +62,10 @@ export interface Layout {
   /** Directory with the sockets of the nodes' agents. */
   agents: string;
   agentSocket(node: string): string;
-  /** Directory with what only this node can read, but not change: its tools, and their socket. */
+  /**
+   * Returns the directory with a node's tools and their socket. Only this node can read it, and it
+   * can't change it.
+   */
   nodeTools(node: string): string;
   pki: string;
   images: string;
@@ -74,7 +77,7 @@ export interface Layout {
   /** The kubeconfig of flotillad. It also works if RBAC is broken or the API is overloaded. */
   superAdminKubeconfig: string;
   node(name: string): NodeLayout;
-  /** The image that is mounted on a node's root directory, if nodes have disks. */
+  /** Returns the image that is mounted on a node's root directory, if nodes have disks. */
   nodeDisk(name: string): string;
 }
 

@@ -41,8 +41,8 @@ export const getFamilies = ({ podSubnet, ipv6 }: Network): IpFamily[] => [
 ];
 
 /**
- * Whether nodes and pods have only IPv6 addresses. Servers must then bind to "::", because they
- * default to IPv4.
+ * Returns whether nodes and pods have only IPv6 addresses. Servers must then bind to "::", because
+ * they default to IPv4.
  */
 export const isIPv6Only = (network: Network): boolean => getFamilies(network)[0] === "IPv6";
 

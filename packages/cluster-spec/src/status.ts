@@ -50,5 +50,7 @@ export const listControlPlanes = (cluster: Roles): NodeSpec[] =>
 export const isMember = (role: Membership): role is Role =>
   role === "control-plane" || role === "worker";
 
-/** Whether there is no API yet, or any longer, because the nodes wait for `kubeadm init`. */
+/**
+ * Returns whether there is no API yet, or any longer, because the nodes wait for `kubeadm init`.
+ */
 export const awaitsInit = (cluster: Roles): boolean => listControlPlanes(cluster).length === 0;

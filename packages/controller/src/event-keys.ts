@@ -26,7 +26,7 @@ export type KeysOf<T> = (object: Stored<T>) => string | Iterable<string> | undef
 export interface WatchOptions<T> {
   /** Kinds of events that count. By default all do. */
   on?: readonly (keyof EventHandler<T>)[];
-  /** Whether an update counts. By default each one does. */
+  /** Returns whether an update counts. By default each one does. */
   changed?(object: Stored<T>, old: Stored<T>): boolean;
   /**
    * Debounce delay before the key is enqueued. Further events within that time are batched with the

@@ -56,8 +56,8 @@ export class MutationCache<T> {
 }
 
 /**
- * Whether `a` is an older version than `b`. The resourceVersions of one resource are increasing
- * numbers (KEP-5504).
+ * Returns whether `a` is an older version than `b`. The resourceVersions of one resource are
+ * increasing numbers (KEP-5504).
  */
 const isOlder = (a: Stored<unknown>, b: Stored<unknown>): boolean =>
   Number(a.metadata.resourceVersion) < Number(b.metadata.resourceVersion);

@@ -105,7 +105,8 @@ export class Reconciler {
   }
 
   /**
-   * Health check: returns an error message, or undefined if every worker makes progress or is idle.
+   * Checks the controller's health. Returns an error message, or undefined if every worker makes
+   * progress or is idle.
    */
   fault(): string | undefined {
     const syncError = this.cacheSync.fault();

@@ -1,6 +1,6 @@
 /**
- * Whether two values are deeply equal as the API defines it: inside an object, absent, null, "", 0,
- * false, [] and {} all mean "not set" (Go's omitempty).
+ * Returns whether two values are deeply equal as the API defines it: inside an object, absent,
+ * null, "", 0, false, [] and {} all mean "not set" (Go's omitempty).
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -25,7 +25,7 @@ export function templateHash(template: unknown, collisionCount = 0): string {
 }
 
 /**
- * Whether two templates describe the same pod. Unlike `semanticEqual`, this distinguishes
+ * Returns whether two templates describe the same pod. Unlike `semanticEqual`, this distinguishes
  * "runAsUser: 0" from no runAsUser.
  */
 export function sameTemplate(a: unknown, b: unknown): boolean {

@@ -140,6 +140,7 @@ export class WorkQueue {
   }
 
   /**
+   * Marks a key as processed, and queues it again if it was added in the meantime.
    * @param cooldownMs the key counts as being processed for this much longer, although its worker
    *   is free
    */

@@ -6,7 +6,10 @@ function labelsMatch(labels: Labels, selector: Labels): boolean {
   return Object.entries(selector).every(([key, value]) => labels[key] === value);
 }
 
-/** Whether a sandbox matches the filter. The filter's id may be a prefix, as `crictl` allows. */
+/**
+ * Returns whether a sandbox matches the filter. The filter's id may be a prefix, as `crictl`
+ * allows.
+ */
 export function matchesSandbox(
   sandbox: Pick<PodSandbox, "id" | "labels"> & Partial<PodSandbox>,
   filter: PodSandboxFilter | undefined,

@@ -24,14 +24,14 @@ export interface AddonContainer {
 }
 
 /**
- * Whether a pod comes from a manifest on the node. Its UID is then a hash, whereas the API server
- * assigns UUIDs. Annotations can't tell, because any client can set them.
+ * Returns whether a pod comes from a manifest on the node. Its UID is then a hash, whereas the API
+ * server assigns UUIDs. Annotations can't tell, because any client can set them.
  */
 export const isStaticPodUid = (uid: string): boolean => /^[0-9a-f]{32}$/.test(uid);
 
 /**
- * Whether a path names a directory that is directly in `volumesDir`. Anything deeper could be a
- * symlink that a pod has created.
+ * Returns whether a path names a directory that is directly in `volumesDir`. Anything deeper could
+ * be a symlink that a pod has created.
  */
 export const isVolumeDirectory = (volumesDir: string, path: string): boolean =>
   path.startsWith(`${volumesDir}/`) && /^\w[-.\w]*$/.test(path.slice(volumesDir.length + 1));

@@ -41,7 +41,7 @@ export const IMAGE_USES = "image-uses";
 export const getRootfsLayers = (image: ProcessImage): readonly string[] =>
   image.layers ?? [image.rootfs];
 
-/** Whether this rootfs is the node's own file system. */
+/** Returns whether this rootfs is the node's own file system. */
 export const isNodeRootfs = (layerDirs: readonly string[]): boolean =>
   layerDirs.length === 1 && layerDirs[0] === "/";
 

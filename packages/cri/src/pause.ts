@@ -13,5 +13,8 @@ export const PAUSE_IMAGE = "flotilla/pause:0.2.0";
  */
 export const PAUSE_COMMAND = ["/pause", "-P"] as const;
 
-/** @throws CriError if catatonit isn't installed */
+/**
+ * Returns the contents of the catatonit binary, which serves as the pause process.
+ * @throws CriError if catatonit isn't installed
+ */
 export const pauseBinary = (): Buffer => readFileSync(tool("catatonit"));

@@ -29,7 +29,10 @@ export const citeEvent = (event: Event): Evidence => ({
   atMs: eventTimeMs(event),
 });
 
-/** @param value a string, or any value to render as JSON */
+/**
+ * Returns evidence that quotes the value of an object's field.
+ * @param value a string, or any value to render as JSON
+ */
 export const citeField = (object: KubeObject, path: string, value: unknown): Evidence => ({
   kind: "field",
   of: formatRef(object),

@@ -95,8 +95,8 @@ class Session {
   }
 
   /**
-   * Whether an event only repeats text that was already reported for its object. Components often
-   * write the same message into an event and into the status of the object.
+   * Returns whether an event only repeats text that was already reported for its object. Components
+   * often write the same message into an event and into the status of the object.
    */
   private isRepeated({ kind, of, text }: Evidence): boolean {
     const message = text.replace(/^Error: /, "");

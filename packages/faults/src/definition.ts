@@ -41,7 +41,10 @@ export interface FaultCommand<P extends ParameterName = ParameterName> {
   defaults?: Partial<FaultParameters>;
   /** Receives validated arguments. */
   encode(args: FaultArguments<P>): WireKind;
-  /** The inverse of `encode`. Its result is discarded unless it encodes to the same message. */
+  /**
+   * Recovers the targets and parameters from a message that `encode` wrote. The result is discarded
+   * unless it encodes to the same message.
+   */
   decode(wire: WireFields): { targets?: (string | undefined)[] } & Partial<FaultParameters>;
   buttons?: readonly FaultButton[];
 }

@@ -285,11 +285,11 @@ export type FaultName = keyof Definitions;
 export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = DEFINITIONS;
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
-/** Whether the fault with this name lets no packet through. */
+/** Returns whether the fault with this name lets no packet through. */
 export const cutsLinks = (name: string | undefined): boolean =>
   name === "partition" || name === "isolate";
 
-/** Whether the target of the fault with this name doesn't run. */
+/** Returns whether the target of the fault with this name doesn't run. */
 export const stopsTarget = (name: string): boolean =>
   ["pause", "down", "power-off", "zone-outage"].includes(name);
 

@@ -114,8 +114,8 @@ export class Balancer {
   }
 
   /**
-   * Whether existing flows may stay on an endpoint. This is true of a terminating endpoint while it
-   * is still serving.
+   * Returns whether existing flows may stay on an endpoint. This is true of a terminating endpoint
+   * while it is still serving.
    */
   keepsClients(backend: string): boolean {
     return this.has(backend) || this.serving?.includes(backend) === true;

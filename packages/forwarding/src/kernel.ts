@@ -15,7 +15,7 @@ export const IPV6_BINDING = "/proc/sys/net/ipv6/ip_nonlocal_bind";
 export const ip = (address: string, ...lines: string[]): Promise<void> =>
   ipBatch(["ip"], address, lines);
 
-/** Like `ip`, but with a custom command line, such as one that enters a namespace first. */
+/** Works like `ip`, but with a custom command line, such as one that enters a namespace first. */
 export async function ipBatch(
   command: readonly string[],
   address: string,

@@ -38,8 +38,8 @@ export interface Raw {
   /** Returns the number of bytes read or a negative errno. Only valid inside `onread`. */
   lastRead(): number;
   /**
-   * Whether the last writeBuffer could not write all bytes at once. Only valid right after that
-   * call.
+   * Returns whether the last writeBuffer could not write all bytes at once. Only valid right after
+   * that call.
    */
   lastWriteWasAsync(): boolean;
 }

@@ -46,8 +46,8 @@ const socketFor = (address: string): UdpSocket => createSocket(isIPv6(address) ?
 const dropOnError = () => {};
 
 /**
- * The relay's side: exchanges a tunnel's datagrams with an IP address and port, until the tunnel
- * closes.
+ * Runs the relay's side of a tunnel. It exchanges a tunnel's datagrams with an IP address and port,
+ * until the tunnel closes.
  */
 export function relayDatagrams(tunnel: Socket, address: string, port: number): void {
   const udp = socketFor(address);
@@ -71,8 +71,8 @@ interface Flow {
 }
 
 /**
- * The host's side: creates an unbound socket that forwards datagrams to `target` (address:port) in
- * the cluster network, and their responses back. Closing it closes all of its tunnels.
+ * Creates, on the host's side, an unbound socket that forwards datagrams to `target` (address:port)
+ * in the cluster network, and their responses back. Closing it closes all of its tunnels.
  */
 export function forwardDatagrams(
   clock: Clock,

@@ -205,7 +205,7 @@ function connect(flow: Flow, address: string | undefined): void {
   flow.waiting = undefined;
 }
 
-/** A DNS lookup function that returns the host itself, since endpoints are always IP addresses. */
+/** Resolves a host to itself, in place of a DNS lookup, since endpoints are always IP addresses. */
 function literal(
   host: string,
   _options: unknown,

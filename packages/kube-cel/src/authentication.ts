@@ -9,6 +9,7 @@ import { type Compiled, compileTo } from "./policy.ts";
 const CLAIMS = createMapType(STRING, DYN);
 
 /**
+ * Compiles an expression that can read a token's claims in the variable `claims`.
  * @param expected the names of the allowed types of the result. If it is empty, all types are
  *   allowed
  */

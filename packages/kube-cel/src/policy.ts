@@ -41,7 +41,7 @@ export interface AdmissionTypes {
   params: CelType | undefined;
 }
 
-/** The variables that a webhook's matchConditions may use. */
+/** Returns the variables that a webhook's matchConditions may use. */
 const WEBHOOK_VARIABLES = (object: CelType): Record<string, CelType> => ({
   object,
   oldObject: object,

@@ -14,7 +14,7 @@ export interface Call<F extends Flags = Flags> {
   /** The number of arguments before "--", or -1 if there is none. */
   readonly dash: number;
   readonly flags: Values<F> & Omit<Values<typeof GLOBAL_FLAGS>, keyof F>;
-  /** Whether the flag was set on the command line. */
+  /** Returns whether the flag was set on the command line. */
   given(name: keyof F & string): boolean;
   readonly context: ResolvedContext;
   readonly namespace: string;
@@ -47,5 +47,5 @@ export interface Command<F extends Flags = any> {
   run?(call: Call<F>): Promise<void>;
 }
 
-/** An identity function that infers the flags' types. */
+/** Returns the definition unchanged, so that TypeScript infers the types of its flags. */
 export const command = <const F extends Flags>(definition: Command<F>): Command<F> => definition;

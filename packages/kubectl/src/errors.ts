@@ -62,7 +62,9 @@ export function throwAll(errors: readonly unknown[]): void {
   throw errors.length === 1 ? errors[0] : new AggregateCommandError(errors);
 }
 
-/** An error about the arguments. Its second line names the command whose help explains them. */
+/**
+ * Returns an error about the arguments. Its second line names the command whose help explains them.
+ */
 export const usageError = (path: string, message: string): CommandError =>
   new CommandError(`${message}\nSee '${path} -h' for help and examples`);
 

@@ -21,7 +21,7 @@ export type ByteString = string;
 export const toCString = (text: ByteString): Buffer => Buffer.from(`${text}\0`, "latin1");
 export const toUtf8 = (text: ByteString): string => Buffer.from(text, "latin1").toString();
 
-/** A path that leads to an open file, wherever that is by now. */
+/** Returns a path that leads to an open file, wherever that is by now. */
 export const pathOfDescriptor = (fd: number): string => `/proc/self/fd/${fd}`;
 
 /**

@@ -59,7 +59,7 @@ export interface Cgroups {
    * cgroup v1 can't do that.
    */
   killAsGroup(dirs: string[]): void;
-  /** Whether the OOM killer has killed a process in these cgroups. */
+  /** Returns whether the OOM killer has killed a process in these cgroups. */
   outOfMemory(dirs: string[]): boolean;
   processes(dirs: string[]): number[];
   /** Removes the cgroups. Returns false if a process is still in one of them. */
@@ -180,9 +180,9 @@ function probe(v2: boolean, root: string, bases: string[]): string | undefined {
 }
 
 /**
- * Whether this process may move its children to a v2 cgroup. That takes write access to the closest
- * common ancestor of both cgroups ("Delegation Containment" in the kernel's cgroup-v2.rst), so a
- * user may be able to create cgroups that no process can enter.
+ * Returns whether this process may move its children to a v2 cgroup. That takes write access to the
+ * closest common ancestor of both cgroups ("Delegation Containment" in the kernel's cgroup-v2.rst),
+ * so a user may be able to create cgroups that no process can enter.
  */
 function mayMoveTo(root: string, dir: string): boolean {
   let ancestor = join(root, /^0::(.*)$/m.exec(read("/proc/self/cgroup"))?.[1] ?? "");

@@ -37,7 +37,10 @@ export class ConsoleSocket {
   private readonly listener: number;
   private connection: number | undefined;
 
-  /** @param path its directory may have a longer path than a socket's address allows */
+  /**
+   * Listens on a unix socket at `path`.
+   * @param path its directory may have a longer path than a socket's address allows
+   */
   constructor(path: string) {
     this.listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     try {

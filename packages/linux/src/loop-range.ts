@@ -223,7 +223,7 @@ function attachMarker(marker: number, owner: string): void {
   }
 }
 
-/** Whether opening a device's file creates the device (CONFIG_BLOCK_LEGACY_AUTOLOAD). */
+/** Returns whether opening a device's file creates the device (CONFIG_BLOCK_LEGACY_AUTOLOAD). */
 function probeCreationOnOpen(control: number, number: number): boolean {
   deleteDevice(control, number);
   const fd = unlessErrorCode(["ENXIO"], () => openLoopDevice(number));

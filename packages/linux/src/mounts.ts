@@ -50,7 +50,7 @@ const libc = {
   pivot_root: declare("int", "pivot_root", ["const char *", "const char *"]),
 };
 
-/** Whether the kernel is at least this version. */
+/** Returns whether the kernel is at least this version. */
 export function kernelAtLeast(major: number, minor: number, kernel = release()): boolean {
   const [itsMajor = 0, itsMinor = 0] = kernel.split(".").map((part) => Number.parseInt(part, 10));
   return itsMajor > major || (itsMajor === major && itsMinor >= minor);

@@ -8,7 +8,7 @@ const NS_GET_PARENT = 0xb702;
 const NO_NAMESPACE = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 
 /**
- * Whether a process is in a PID namespace, or in one that is nested in it.
+ * Returns whether a process is in a PID namespace, or in one that is nested in it.
  * @param inode the inode number of the namespace's file, such as /proc/PID/ns/pid
  */
 export function isInPidNamespace(pid: number, inode: number): boolean {

@@ -53,7 +53,10 @@ export function declare(
   };
 }
 
-/** @param errno negative, as in Node's own errors */
+/**
+ * Builds an error for a failed system call, in the format of Node's own.
+ * @param errno negative, as in Node's own errors
+ */
 export function errnoException(syscall: string, errno: number): NodeJS.ErrnoException {
   const code = getSystemErrorName(errno);
   return Object.assign(new Error(`${code}: ${getSystemErrorMessage(errno)}, ${syscall}`), {

@@ -45,7 +45,10 @@ export class Lessor {
     return this.leases.values();
   }
 
-  /** @throws StoreError if the id is in use or the TTL is too large */
+  /**
+   * Creates a lease. A TTL below the minimum is raised to it.
+   * @throws StoreError if the id is in use or the TTL is too large
+   */
   grant(id: string, ttlSeconds: number, nowMs: number): Lease {
     if (id === "0") throw new StoreError("lease-not-found");
     if (ttlSeconds > MAX_LEASE_TTL_SECONDS) throw new StoreError("lease-ttl-too-large");
@@ -100,10 +103,7 @@ export class Lessor {
     return Math.max(0, Math.floor((lease.expiresMs - nowMs) / 1000));
   }
 
-  /**
-   * Called when this member becomes the leader. Refreshes every lease to its full TTL plus
-   * `extendMs`.
-   */
+  /** Refreshes every lease to its full TTL plus `extendMs`, when this member becomes the leader. */
   promote(nowMs: number, extendMs: number): void {
     this.primary = true;
     for (const lease of this.leases.values()) {

@@ -2,7 +2,10 @@ import type { Store } from "./store.ts";
 import type { RangeQuery, RangeResult, SortTarget } from "./types.ts";
 import type { Version } from "./version.ts";
 
-/** @throws StoreError if the requested revision is compacted or in the future */
+/**
+ * Returns the keys in a range at a revision, filtered, sorted and limited as the query requests.
+ * @throws StoreError if the requested revision is compacted or in the future
+ */
 export function range(store: Store, query: RangeQuery): RangeResult {
   store.checkRevision(query.revision);
 

@@ -117,7 +117,10 @@ export class Store {
     return this.write(new Version(this.values, fields, prev));
   }
 
-  /** @throws StoreError if `revision` is compacted or in the future */
+  /**
+   * Checks that the store can be read at a revision.
+   * @throws StoreError if `revision` is compacted or in the future
+   */
   checkRevision(revision: number): void {
     if (revision > this.current) throw new StoreError("future-revision");
     if (revision > 0 && revision < this.compacted) throw new StoreError("compacted");

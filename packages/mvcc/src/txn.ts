@@ -11,7 +11,10 @@ export interface KvSpace {
   readonly lessor: Lessor;
 }
 
-/** @throws StoreError without having changed anything */
+/**
+ * Writes one key in a new revision, and returns its previous version.
+ * @throws StoreError without having changed anything
+ */
 export function put(space: KvSpace, op: PutOp): { prev: Version | undefined } {
   checkPut(space, op, undefined);
   space.store.begin();

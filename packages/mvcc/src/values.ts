@@ -22,7 +22,7 @@ export interface SlabFile {
    * failed.
    */
   write(bytes: Uint8Array, done: (offset: number | undefined) => void): void;
-  /** Synchronous version of `write`. Returns the offset. */
+  /** Writes synchronously, unlike `write`, and returns the offset. */
   writeNow(bytes: Uint8Array): number | undefined;
   read(offset: number, length: number): Uint8Array;
   free(offset: number): void;
@@ -250,7 +250,7 @@ export class Values {
   }
 
   /**
-   * Called when a write fails, e.g. on a full disk. The slab stays in memory until another write
+   * Handles a write that failed, e.g. on a full disk. The slab stays in memory until another write
    * has succeeded.
    */
   private spillFailed(slab: Slab): void {

@@ -15,8 +15,8 @@ export interface WatchSpec extends KeyRange {
  */
 export interface WatchSink {
   /**
-   * Whether the receiver can take more events. It is false until the receiver has consumed earlier
-   * ones.
+   * Returns whether the receiver can take more events. It is false until the receiver has consumed
+   * earlier ones.
    */
   writable(): boolean;
   /**
@@ -148,8 +148,8 @@ export class WatchHub {
   }
 
   /**
-   * Called when a newer snapshot has replaced the store. All watchers continue from the new store's
-   * history.
+   * Makes all watchers continue from the new store's history, after a newer snapshot has replaced
+   * the store.
    */
   rebase(store: Store): void {
     for (const w of [...this.ranges, ...[...this.byKey.values()].flatMap((set) => [...set])]) {

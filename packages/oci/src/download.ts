@@ -126,6 +126,6 @@ async function resume(
   return { offset, hash };
 }
 
-/** Whether this is a disk error, which a retry wouldn't fix. */
+/** Returns whether this is a disk error, which a retry wouldn't fix. */
 const isDiskError = (error: unknown): boolean =>
   ["ENOSPC", "EDQUOT", "EIO", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");

@@ -311,7 +311,9 @@ class Unpacker {
   }
 }
 
-/** Whether a file marks a deleted one for overlayfs: a character device with the number 0/0. */
+/**
+ * Returns whether a file marks a deleted one for overlayfs: a character device with the number 0/0.
+ */
 export const isWhiteout = (stats: { isCharacterDevice(): boolean; rdev: number }): boolean =>
   stats.isCharacterDevice() && stats.rdev === 0;
 

@@ -13,9 +13,9 @@ LOCAL.addAddress("fd20:ce::254", "ipv6");
 LOCAL.addAddress("100.100.100.200", "ipv4");
 
 /**
- * Whether a URL points to a loopback or link-local address, where cloud metadata services live.
- * Such services trust any client, so a registry must not redirect there (SSRF) unless it has such
- * an address itself.
+ * Returns whether a URL points to a loopback or link-local address, where cloud metadata services
+ * live. Such services trust any client, so a registry must not redirect there (SSRF) unless it has
+ * such an address itself.
  */
 export const isLocal = (url: URL): boolean => isLocalHost(getBareHost(url));
 

@@ -144,7 +144,10 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
   };
 }
 
-/** @param arch the CPU architecture, as in `process.arch` */
+/**
+ * Returns the OCI platform for Linux on a CPU architecture.
+ * @param arch the CPU architecture, as in `process.arch`
+ */
 export const getPlatform = (arch: string): Platform => ({
   os: "linux",
   architecture: goArchitecture(arch),

@@ -39,10 +39,10 @@ export const MIRROR_TOKEN_HEADER = "flotilla-mirror-token";
 const MAX_CACHE_SIZE = 100;
 
 /**
- * A pull-through registry mirror. A container runtime whose network can't reach registries can use
- * it, and gets the same mirrors, certificates, proxies and credentials as `pullImage`. It serves
- * the pull subset of the OCI distribution specification. The `ns` parameter names the upstream
- * registry, as in containerd.
+ * Creates a pull-through registry mirror. A container runtime whose network can't reach registries
+ * can use it, and gets the same mirrors, certificates, proxies and credentials as `pullImage`. It
+ * serves the pull subset of the OCI distribution specification. The `ns` parameter names the
+ * upstream registry, as in containerd.
  */
 export function serveMirror(options: MirrorOptions): Server {
   const repositories = new Map<string, Repository>();

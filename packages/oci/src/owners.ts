@@ -35,6 +35,7 @@ export class Owners {
   }
 
   /**
+   * Sets the owners and modes that were deferred while the files were unpacked.
    * @param isInRealDir whether the path to a file is free of symlinks, which a later entry may have
    *   added
    */

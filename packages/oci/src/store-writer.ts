@@ -13,7 +13,10 @@ import type { ImageStore, StoredImage } from "./store.ts";
 
 /** Adds images to a store, and removes them. */
 export interface StoreWriter {
-  /** @throws ImageError with containerd's message */
+  /**
+   * Pulls an image from its registry into the store.
+   * @throws ImageError with containerd's message
+   */
   pull(
     name: string,
     credentials: Credentials | undefined,

@@ -418,8 +418,8 @@ function readJson<T>(file: string): T | undefined {
 }
 
 /**
- * Whether a path certainly doesn't exist. Unlike `!existsSync`, this is false for a path that can't
- * be examined, such as one of another user.
+ * Returns whether a path certainly doesn't exist. Unlike `!existsSync`, this is false for a path
+ * that can't be examined, such as one of another user.
  */
 function isMissing(path: string): boolean {
   try {

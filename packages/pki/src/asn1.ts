@@ -13,7 +13,10 @@ export const toDer = (value: unknown): Buffer => Buffer.from(AsnConvert.serializ
 /** Copies bytes into an ArrayBuffer of exactly their length, as the library requires. */
 export const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
-/** @throws Error if the bytes are not exactly one value of this type, or exceed the limits */
+/**
+ * Decodes DER bytes into an ASN.1 object of this type.
+ * @throws Error if the bytes are not exactly one value of this type, or exceed the limits
+ */
 export function fromDer<T>(der: Uint8Array | ArrayBuffer, type: new () => T): T {
   const { result, offset } = fromBER(der, BER_LIMITS);
   if (result.error) throw new Error(`asn1: ${result.error}`);
@@ -24,7 +27,10 @@ export function fromDer<T>(der: Uint8Array | ArrayBuffer, type: new () => T): T 
 export const publicKeyInfo = (spki: Uint8Array): SubjectPublicKeyInfo =>
   fromDer(spki, SubjectPublicKeyInfo);
 
-/** @param value an ASN.1 object of the type that belongs to `id` */
+/**
+ * Builds an X.509 extension with this object identifier.
+ * @param value an ASN.1 object of the type that belongs to `id`
+ */
 export const extension = (
   id: string,
   value: unknown,
@@ -32,7 +38,7 @@ export const extension = (
 ): Extension =>
   new Extension({ extnID: id, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 
-/** The algorithm that `signDer` uses with this key: ECDSA or RSA, with SHA-256. */
+/** Returns the algorithm that `signDer` uses with this key: ECDSA or RSA, with SHA-256. */
 export function signatureAlgorithm(key: KeyObject): AlgorithmIdentifier {
   return key.asymmetricKeyType === "rsa"
     ? new AlgorithmIdentifier({ algorithm: SHA256_WITH_RSA, parameters: null })

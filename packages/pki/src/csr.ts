@@ -89,7 +89,10 @@ export function createCsr(
   return { csr: pem(LABEL, toDer(request)), key: privateKeyPem(key) };
 }
 
-/** @throws Error if the request is malformed, too large, or not signed by its own key */
+/**
+ * Parses a certificate signing request in PEM format, and verifies its signature.
+ * @throws Error if the request is malformed, too large, or not signed by its own key
+ */
 export function parseCsr(csrPem: string): ParsedCsr {
   const der = pemBody(csrPem, LABEL);
   if (der.length > MAX_REQUEST_BYTES) {

@@ -21,7 +21,7 @@ export function validateKeyPair(
     : "tls: private key does not match public key";
 }
 
-/** Like Go, this tries each format, whatever the PEM label says. */
+/** Parses a private key. Like Go, it tries each format, whatever the PEM label says. */
 function parsePrivateKey(key: Buffer): KeyObject | undefined {
   const parseAs = (type: "pkcs8" | "pkcs1" | "sec1") =>
     tryParse(() => createPrivateKey({ key, format: "der", type }));

@@ -42,7 +42,8 @@ export function loadPrivateKey(pem: string): KeyObject {
 }
 
 /**
- * The hash by which `kubeadm join` pins a CA certificate: SHA-256 of its Subject Public Key Info.
+ * Returns the hash by which `kubeadm join` pins a CA certificate: SHA-256 of its Subject Public Key
+ * Info.
  */
 export function caCertHash(certPem: string): string {
   const spki = new X509Certificate(certPem).publicKey.export({ type: "spki", format: "der" });

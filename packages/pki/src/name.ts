@@ -39,6 +39,7 @@ const findAttributes = (name: Name, type: string): AttributeTypeAndValue[] =>
   [...name].flatMap((relative) => [...relative]).filter((attribute) => attribute.type === type);
 
 /**
+ * Builds the X.509 distinguished name for a subject.
  * @param requested the name in a certificate request, whose address, units and serial number are
  *   kept. As in upstream, its other attributes are dropped, since they may mean something that
  *   nobody has checked, such as a user's uid.
@@ -60,6 +61,7 @@ export function encodeName(
 }
 
 /**
+ * Returns the common name and the organizations in an X.509 distinguished name.
  * @throws Error if the common name or an organization has a string type that Go's parser rejects
  *   too
  */

@@ -28,7 +28,10 @@ export class RestClientMetrics {
     registry.registerMetric(this.duration);
   }
 
-  /** @param code the HTTP status code, or undefined if there was no response */
+  /**
+   * Counts one attempt of a request to the API server.
+   * @param code the HTTP status code, or undefined if there was no response
+   */
   attempted(method: string, host: string, code: number | undefined): void {
     this.requests.inc({ code: code ?? "<error>", host, method });
   }

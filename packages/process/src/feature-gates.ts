@@ -31,7 +31,7 @@ export function featureGateProblem(
 }
 
 /**
- * Whether a gate that defaults to true is enabled.
+ * Returns whether a gate that defaults to true is enabled.
  * @param value the user's setting, if any
  */
 export const isOn = (value = "true"): boolean => /^(true|t|1)$/i.test(value);

@@ -30,6 +30,7 @@ export class FileLock {
   private held = false;
 
   /**
+   * Opens the lock file, without acquiring the lock.
    * @param path a file in an existing directory; it is created if necessary.
    * @throws Error if it can't be used as a lock
    */

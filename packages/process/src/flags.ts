@@ -77,6 +77,7 @@ export function defaultFlags<const S extends FlagSpecs>(specs: S): Flags<S> {
 }
 
 /**
+ * Parses command-line arguments into flag values. Flags that aren't given have their defaults.
  * @throws FlagError naming the invalid flag and its allowed values; HelpRequestedError if --help is
  *   given
  */
@@ -214,7 +215,7 @@ export function flagSection<const S extends FlagSpecs>(section: string, specs: S
   ) as S;
 }
 
-/** The text for --help. Headings appear in the order of their first flags. */
+/** Returns the text for --help. Headings appear in the order of their first flags. */
 export function helpText(command: string, summary: string, specs: FlagSpecs): string {
   const sections = groupBy(Object.entries(specs), ([, { section }]) =>
     section === undefined ? "Flags" : `${section} flags`,

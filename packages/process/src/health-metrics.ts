@@ -19,7 +19,10 @@ export class HealthMetrics {
     registers: [this.registry],
   });
 
-  /** @param type the endpoint that ran the check: "healthz", "livez" or "readyz" */
+  /**
+   * Records the result of one health check.
+   * @param type the endpoint that ran the check: "healthz", "livez" or "readyz"
+   */
   record(name: string, type: string, passed: boolean): void {
     this.latest.set({ name, type }, passed ? 1 : 0);
     this.total.inc({ name, type, status: passed ? "success" : "error" });

@@ -13,7 +13,7 @@ const LATE_MS = 5_000;
  */
 const LATE_TICKS = 3;
 
-/** A health check that fails while the event loop is repeatedly blocked for seconds. */
+/** Returns a health check that fails while the event loop is repeatedly blocked for seconds. */
 export function eventLoopCheck(clock: Clock): HealthCheck {
   let tickMs = clock.monotonic();
   let late: number[] = [];

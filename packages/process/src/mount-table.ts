@@ -64,11 +64,11 @@ export function findMount(table: readonly MountPoint[], path: string): MountPoin
   );
 }
 
-/** The mounts in this process's mount namespace, oldest first. */
+/** Returns the mounts in this process's mount namespace, oldest first. */
 export const ownMountTable = (): MountPoint[] =>
   mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
 
-/** The mount points in this process's mount namespace, oldest first. */
+/** Returns the mount points in this process's mount namespace, oldest first. */
 export const ownMountPoints = (): string[] => ownMountTable().map(({ path }) => path);
 
 /**

@@ -39,7 +39,11 @@ const LOST_AND_FOUND = "lost+found";
 const listEntries = (path: string): string[] =>
   readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
 
-/** @throws Node's system error if the directory can't be read */
+/**
+ * Returns whether a directory is unused (missing or empty), owned (it has the marker file of
+ * `kind`) or foreign.
+ * @throws Node's system error if the directory can't be read
+ */
 export function readOwnership(path: string, kind: DirectoryKind): Ownership {
   let names: string[];
   try {

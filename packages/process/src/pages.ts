@@ -99,7 +99,7 @@ export function listenOn(
   return listen(server, address, port);
 }
 
-/** Like `listenOn`, for a server that has its own `ConnectionLimiter`. */
+/** Works like `listenOn`, for a server that has its own `ConnectionLimiter`. */
 export function listen(
   server: Server,
   address: string | undefined,

@@ -58,8 +58,8 @@ export function readStat(pid: number | "self"): ProcStat | undefined {
 }
 
 /**
- * Whether a process still runs. A zombie doesn't. If no file descriptor is free to check this, it
- * returns true, because it would be worse to start a second process.
+ * Returns whether a process still runs. A zombie doesn't. If no file descriptor is free to check
+ * this, it returns true, because it would be worse to start a second process.
  */
 export function isAlive(id: ProcessId | undefined): boolean {
   if (!id) return false;
@@ -77,10 +77,10 @@ export function isAlive(id: ProcessId | undefined): boolean {
 const PF_EXITING = 0x4;
 
 /**
- * Whether a process has exited, and only waits for other processes to be reaped. The init process
- * of a PID namespace doesn't become a zombie until all others in the namespace have been reaped.
- * That never happens to an orphan in a container whose own init doesn't reap. By then the process
- * has released its files and namespaces and has killed the others, so it counts as exited.
+ * Returns whether a process has exited, and only waits for other processes to be reaped. The init
+ * process of a PID namespace doesn't become a zombie until all others in the namespace have been
+ * reaped. That never happens to an orphan in a container whose own init doesn't reap. By then the
+ * process has released its files and namespaces and has killed the others, so it counts as exited.
  */
 function waitsForReaper(pid: number, statLine: string): boolean {
   const flags = Number(statLine.slice(statLine.lastIndexOf(")") + 2).split(" ")[6]);
@@ -89,7 +89,7 @@ function waitsForReaper(pid: number, statLine: string): boolean {
   return readdirSync(`/proc/${pid}/task`).length === 1;
 }
 
-/** Whether an error means that this process or the whole system has too many open files. */
+/** Returns whether an error means that this process or the whole system has too many open files. */
 function isOutOfFileDescriptors(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === "EMFILE" || code === "ENFILE";
@@ -131,7 +131,7 @@ export function readNamespaceId(pid: number | "self", kind: string): string | un
 }
 
 /**
- * Whether this process runs in a user namespace, where root has fewer privileges
+ * Returns whether this process runs in a user namespace, where root has fewer privileges
  * (user_namespaces(7)).
  */
 export function inUserNamespace(): boolean {
@@ -141,8 +141,8 @@ export function inUserNamespace(): boolean {
 }
 
 /**
- * Whether this process can switch to other users and groups. A rootless user namespace may map only
- * one user (see subordinate-ids.ts).
+ * Returns whether this process can switch to other users and groups. A rootless user namespace may
+ * map only one user (see subordinate-ids.ts).
  */
 export function hasOtherUsers(pid: number | "self" = "self"): boolean {
   try {

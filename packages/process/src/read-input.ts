@@ -27,7 +27,7 @@ export function readUserBytes(path: string): Buffer {
 }
 
 /**
- * Like `readUserBytes`, for text in UTF-8, or in UTF-16 as PowerShell writes it.
+ * Works like `readUserBytes`, for text in UTF-8, or in UTF-16 as PowerShell writes it.
  * @throws Error that names the file, also if it is binary
  */
 export function readUserText(path: string): string {
@@ -39,7 +39,7 @@ export function readUserText(path: string): string {
 }
 
 /**
- * Like `readUserText`, for JSON. The caller must check the shape of the result.
+ * Works like `readUserText`, for JSON. The caller must check the shape of the result.
  * @throws Error that names the file, also if it isn't JSON
  */
 export function readUserJson(path: string): unknown {

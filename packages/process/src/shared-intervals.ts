@@ -32,7 +32,10 @@ export class SharedIntervals {
     this.deps = deps;
   }
 
-  /** @param periodMs a multiple of `GRID_MS` */
+  /**
+   * Calls `run` once per period, until the returned timer is canceled.
+   * @param periodMs a multiple of `GRID_MS`
+   */
   add(run: () => void, periodMs: number): Timer {
     assert(
       periodMs > 0 && periodMs % GRID_MS === 0,

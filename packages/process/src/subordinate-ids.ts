@@ -144,7 +144,7 @@ export async function startMapped(
 }
 
 /**
- * Like `startMapped`, but runs the command to completion.
+ * Works like `startMapped`, but runs the command to completion.
  * @throws Error with the command's stderr if it fails
  */
 export async function runMapped(argv: readonly string[], input = ""): Promise<void> {

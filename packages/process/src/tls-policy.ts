@@ -43,7 +43,10 @@ export function cipherSuitesProblem(suites: readonly string[]): string | undefin
   return unknown && `Cipher suite ${unknown} not supported or doesn't exist`;
 }
 
-/** @param suites IANA's names. If there are none, the default ones are offered */
+/**
+ * Returns the TLS options for a minimum version and a list of cipher suites.
+ * @param suites IANA's names. If there are none, the default ones are offered
+ */
 export function createTlsPolicy(requires13: boolean, suites: readonly string[]): TlsPolicy {
   const names = suites.map((name) => TLS_1_2_SUITES.get(name)).filter((name) => name !== undefined);
   return {
@@ -67,7 +70,10 @@ export const TLS_POLICY_FLAGS = {
   },
 } as const satisfies FlagSpecs;
 
-/** @throws FlagError if the suites don't allow HTTP/2 (RFC 9113, section 9.2.2), as upstream */
+/**
+ * Returns the TLS options that --tls-min-version and --tls-cipher-suites set.
+ * @throws FlagError if the suites don't allow HTTP/2 (RFC 9113, section 9.2.2), as upstream
+ */
 export function readTlsPolicy(flags: Flags<typeof TLS_POLICY_FLAGS>): TlsPolicy {
   const suites = flags["tls-cipher-suites"];
   const requires13 = flags["tls-min-version"] === "VersionTLS13";

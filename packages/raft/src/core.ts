@@ -148,9 +148,9 @@ export function mayCampaign(core: Core): boolean {
 }
 
 /**
- * Whether the leader was heard from within the minimum election timeout. If so, vote requests are
- * ignored, so that a partitioned member cannot disrupt a leader that has a quorum (dissertation
- * §4.2.3).
+ * Returns whether the leader was heard from within the minimum election timeout. If so, vote
+ * requests are ignored, so that a partitioned member cannot disrupt a leader that has a quorum
+ * (dissertation §4.2.3).
  */
 export function inLease(core: Core): boolean {
   if (core.role.kind === "leader") return true;

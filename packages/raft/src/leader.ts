@@ -73,8 +73,8 @@ function abortTransfer(core: Core, role: LeaderRole): void {
 }
 
 /**
- * Whether the leader may propose a membership change. Only one may be in progress, so the last one
- * must have been applied (dissertation §4.1).
+ * Returns whether the leader may propose a membership change. Only one may be in progress, so the
+ * last one must have been applied (dissertation §4.1).
  */
 export function mayProposeConf(core: Core, role: LeaderRole): boolean {
   return role.pendingConfIndex <= core.log.applied;
@@ -134,7 +134,7 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
 }
 
 /**
- * Called when more of the leader's own log is durable. It counts like a follower's acknowledgment.
+ * Records that more of the leader's own log is durable. It counts like a follower's acknowledgment.
  */
 export function acknowledgeSelf(core: Core, role: LeaderRole): void {
   const selfProgress = role.progress.get(core.settings.id);
@@ -238,9 +238,7 @@ export function flushLeader(core: Core, role: LeaderRole): void {
   }
 }
 
-/**
- * Called after a membership change. Forgets removed members and starts to replicate to new ones.
- */
+/** Forgets removed members and starts to replicate to new ones, after a membership change. */
 export function adoptConf(core: Core, role: LeaderRole): void {
   const members = allMembers(core.conf);
   for (const id of role.progress.keys()) if (!members.includes(id)) role.progress.delete(id);

@@ -133,7 +133,7 @@ export class RaftLog {
     this.committed = index;
   }
 
-  /** Whether there are entries that have not been submitted to storage yet. */
+  /** Returns whether there are entries that have not been submitted to storage yet. */
   hasUnsubmitted(): boolean {
     return this.submitted < this.lastIndex;
   }
@@ -149,7 +149,7 @@ export class RaftLog {
     return out;
   }
 
-  /** Called when all writes up to this token are durable. */
+  /** Records that all writes up to this token are durable. */
   written(token: number): void {
     while (this.writes[0] && this.writes[0].token <= token) {
       this.persisted = Math.max(this.persisted, this.writes[0].last);
@@ -219,8 +219,8 @@ export class RaftLog {
   }
 
   /**
-   * Called when the entries from `first` on are replaced. In-flight writes only cover the old ones.
-   * This holds even if a later leader restores the old entries, because the disk may hold the
+   * Records that the entries from `first` on are replaced. In-flight writes only cover the old
+   * ones. This holds even if a later leader restores the old entries, because the disk may hold the
    * others in between (the ABA problem).
    */
   private replaced(first: number): void {

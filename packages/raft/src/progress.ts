@@ -36,7 +36,7 @@ export class Progress {
     this.next = next;
   }
 
-  /** Whether flow control has paused sending to this follower. */
+  /** Returns whether flow control has paused sending to this follower. */
   blocked(limits: FlowLimits): boolean {
     switch (this.sending.kind) {
       case "probe":
@@ -64,7 +64,7 @@ export class Progress {
   }
 
   /**
-   * Called when the follower's log matches up to `index`. Returns false if this was known before.
+   * Records that the follower's log matches up to `index`. Returns false if this was known before.
    */
   acknowledged(index: number): boolean {
     if (this.sending.kind === "replicate") {
@@ -93,8 +93,8 @@ export class Progress {
   }
 
   /**
-   * Called on a heartbeat response while appends are unacknowledged. They may have been lost, so
-   * one more may be sent. If it is rejected, the leader probes again.
+   * Handles a heartbeat response that arrives while appends are unacknowledged. They may have been
+   * lost, so one more may be sent. If it is rejected, the leader probes again.
    */
   alive(): void {
     if (this.sending.kind === "probe") this.sending.waiting = false;
@@ -104,8 +104,8 @@ export class Progress {
   }
 
   /**
-   * Called when the follower has rejected an append after index `rejected`. Its log may match up to
-   * `hint`. Returns false if the response is stale.
+   * Records that the follower has rejected an append after index `rejected`. Its log may match up
+   * to `hint`. Returns false if the response is stale.
    */
   rejected(rejected: number, hint: number): boolean {
     if (this.sending.kind === "replicate") {
@@ -135,7 +135,7 @@ export class Progress {
   }
 
   /**
-   * Called when a snapshot could not be delivered. Probing resumes from the last index that is
+   * Records that a snapshot could not be delivered. Probing resumes from the last index that is
    * known to match.
    */
   snapshotFailed(): void {

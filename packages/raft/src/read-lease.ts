@@ -36,12 +36,12 @@ export class ReadLease {
     }
   }
 
-  /** Called when the heartbeats of this round are sent. */
+  /** Records that the heartbeats of this round are sent. */
   sending(round: number): void {
     this.sent.push({ round, atTicks: this.nowTicks });
   }
 
-  /** Called when a quorum has acknowledged this round. */
+  /** Records that a quorum has acknowledged this round. */
   confirmed(round: number): void {
     for (let oldest = this.sent[0]; oldest && oldest.round <= round; oldest = this.sent[0]) {
       this.sent.shift();

@@ -55,7 +55,7 @@ export interface Action {
   failed?: true;
 }
 
-/** The directory of a cluster's drill. */
+/** Returns the directory of a cluster's drill. */
 export const getDrillDir = (stateDir: string): string => `${stateDir}/drill`;
 
 /**

@@ -277,8 +277,8 @@ class Replay {
   }
 
   /**
-   * Whether a request for a vote was ignored. A member that hears from a leader doesn't respond to
-   * requests for votes.
+   * Returns whether a request for a vote was ignored. A member that hears from a leader doesn't
+   * respond to requests for votes.
    */
   private isIgnored(record: MemberRecord): boolean {
     const { kind, message, leader, member, peer } = record;

@@ -21,7 +21,7 @@ export type Table = ReadonlyMap<Key, Entry>;
 export function applyFrame(table: Table, frame: Frame): Map<Key, Entry> {
   return changeTable(new Map(table), frame);
 }
-/** Like `applyFrame`, but in place, which is faster for many consecutive frames. */
+/** Works like `applyFrame`, but in place, which is faster for many consecutive frames. */
 export function changeTable(table: Map<Key, Entry>, frame: Frame): Map<Key, Entry> {
   if (frame.full) table.clear();
   for (const key of Object.keys(frame.entries) as Key[]) {

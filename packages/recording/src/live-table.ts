@@ -66,8 +66,8 @@ export class LiveTable {
 }
 
 /**
- * Whether two entries have equal fields. This is a hot path, because most entries are set many
- * times without a change. Few fields are non-primitive.
+ * Returns whether two entries have equal fields. This is a hot path, because most entries are set
+ * many times without a change. Few fields are non-primitive.
  */
 function isSame(one: object, other: object): boolean {
   const before = one as Record<string, unknown>;

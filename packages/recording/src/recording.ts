@@ -65,7 +65,10 @@ export class Recording implements Past {
     this.objects = new Segments(files("objects"), limits("objects"), () => this.newest.values());
   }
 
-  /** @throws Error if the disk is full */
+  /**
+   * Appends a frame's entries and events to the recording.
+   * @throws Error if the disk is full
+   */
   add(frame: Frame): void {
     const { events, ...rest } = frame;
     // If a frame is lost here, the recording is wrong until the next file, which begins with a full

@@ -24,7 +24,10 @@ export function formatKeyLines(keys: readonly KeyLine[]): Buffer {
   return Buffer.concat(keys.map((each) => Buffer.from(`${formatLine(each)}\n`)));
 }
 
-/** @throws Error that names the first invalid line */
+/**
+ * Parses a file with one key on each line. No key may occur twice.
+ * @throws Error that names the first invalid line
+ */
 export function parseKeyLines(data: Buffer): KeyLine[] {
   const keys: KeyLine[] = [];
   const seen = new Set<string>();

@@ -63,7 +63,7 @@ const isCached = (version: string) => existsSync(join(CACHE_DIR, version));
 const listPinnedVersions = () =>
   [...kubectlVersions(), NEWEST].filter((each) => each !== "builtin");
 
-/** Whether Helm and the versions of `kubectlVersions` are installed. */
+/** Returns whether Helm and the versions of `kubectlVersions` are installed. */
 export const hasPinnedClients = (): boolean => listPinnedVersions().every(isCached);
 
 /** Installs Helm and the versions of `kubectlVersions`, if they exist for this platform. */

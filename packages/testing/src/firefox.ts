@@ -27,7 +27,8 @@ export interface FirefoxTab {
    */
   evaluate(expression: string): Promise<string>;
   /**
-   * Like `evaluate`, but in the browser's privileged chrome context. Requires the option `system`.
+   * Works like `evaluate`, but in the browser's privileged chrome context. Requires the option
+   * `system`.
    */
   evaluateInBrowser(expression: string): Promise<string>;
   /** Returns a PNG in Base64. */

@@ -50,7 +50,10 @@ export interface SdkTracer extends Tracer {
   shutdown(): Promise<void>;
 }
 
-/** @param exporter by default, spans are sent to `settings.endpoint` */
+/**
+ * Creates a tracer that samples spans and exports them in batches with the OpenTelemetry SDK.
+ * @param exporter by default, spans are sent to `settings.endpoint`
+ */
 export function createTracer(
   { clock, log }: { clock: Clock; log: Logger },
   service: TracedService,

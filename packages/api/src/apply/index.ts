@@ -76,7 +76,7 @@ export function applyServerSide(
   return runAtOnce(applyInSteps(def, live, request));
 }
 
-/** The steps of `applyServerSide`. */
+/** Does the work of `applyServerSide` in steps, and yields between them. */
 export function* applyInSteps(
   def: ResourceDefinition,
   live: KubeObject | undefined,
@@ -166,7 +166,11 @@ export function* startApply(
   };
 }
 
-/** @param merged the merged object after pruning */
+/**
+ * Completes a server-side apply: checks for conflicts with other managers, and returns the
+ * resulting object.
+ * @param merged the merged object after pruning
+ */
 export function* finishApply(
   draft: Draft,
   merged: unknown,
@@ -243,7 +247,7 @@ export function trackManagedFields(
   runAtOnce(trackInSteps(def, obj, old, write));
 }
 
-/** The steps of `trackManagedFields`. */
+/** Does the work of `trackManagedFields` in steps, and yields between them. */
 export function* trackInSteps(
   def: ResourceDefinition,
   obj: KubeObject,

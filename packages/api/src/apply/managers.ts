@@ -77,8 +77,8 @@ const isFieldSet = (value: unknown): boolean =>
   Object.keys(value).every((element) => ELEMENT.test(element) && isFieldSet(value[element]));
 
 /**
- * Whether an entry belongs to this manager. An applying manager has one entry, whatever version it
- * applies. Updates of different versions have entries of their own.
+ * Returns whether an entry belongs to this manager. An applying manager has one entry, whatever
+ * version it applies. Updates of different versions have entries of their own.
  */
 export const isSame = (entry: ManagerId, id: ManagerId): boolean =>
   entry.manager === id.manager &&

@@ -17,6 +17,7 @@ import type { Steps } from "./steps.ts";
 import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /**
+ * Removes the fields that a manager no longer applies and that no other manager owns.
  * @param merged the live object with the configuration merged into it
  * @param last the fields that the manager owned before
  * @param owned the fields that all managers own now, including this one

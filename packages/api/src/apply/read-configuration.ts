@@ -81,7 +81,7 @@ function describeObject(
   return `${namespace}/${name}; ${group}/${version}, Kind=${kind}`;
 }
 
-/** The error for a merged object that can't be converted to its kind. */
+/** Returns the error for a merged object that can't be converted to its kind. */
 export function notConvertible(
   def: ResourceDefinition,
   configuration: KubeObject,

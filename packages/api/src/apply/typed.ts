@@ -170,6 +170,6 @@ export function itemElement(shape: Shape, item: unknown): string {
   return `k:${JSON.stringify(keys)}`;
 }
 
-/** The shape of the items of a list whose items have different owners. */
+/** Returns the shape of the items of a list whose items have different owners. */
 export const itemShape = (shape: Shape): Shape =>
   shape.kind === "list-map" || shape.kind === "set" ? shape.item : shape;

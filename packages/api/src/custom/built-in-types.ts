@@ -13,9 +13,9 @@ const TYPE_NAME = Symbol("built-in type");
 const PRESERVE = "x-kubernetes-preserve-unknown-fields";
 
 /**
- * The schema of a built-in type. `readConfigFile` checks the names and types of its fields, and the
- * API server checks their values once they are used. In a CustomResourceDefinition, it accepts any
- * object.
+ * Returns the schema of a built-in type. `readConfigFile` checks the names and types of its fields,
+ * and the API server checks their values once they are used. In a CustomResourceDefinition, it
+ * accepts any object.
  * @param name such as "core/v1.Container"
  */
 export const builtInType = (name: string): JsonSchema => ({

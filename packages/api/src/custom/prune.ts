@@ -26,7 +26,10 @@ export function pruneObject(
   return pruner;
 }
 
-/** Like `pruneObject`, for a nested value. The metadata of embedded resources is left unchanged. */
+/**
+ * Works like `pruneObject`, for a nested value. The metadata of embedded resources is left
+ * unchanged.
+ */
 export function pruneValue(schema: Structural, value: unknown): ConformResult {
   const pruner = new Pruner({ keepsNulls: false, prunesMetadata: false });
   pruner.value(schema, value, "prune");

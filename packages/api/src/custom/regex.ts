@@ -51,7 +51,10 @@ export class RegexBudget {
     return this.steps > this.maxSteps;
   }
 
-  /** @throws RegexBudgetError */
+  /**
+   * Adds steps to those that were spent, and fails if they exceed the budget.
+   * @throws RegexBudgetError
+   */
   charge(steps: number): void {
     this.steps += steps;
     if (this.isExceeded) throw new RegexBudgetError();
@@ -181,8 +184,8 @@ const RANGE_ENDS = /-(?:\\x\{([0-9a-fA-F]+)\}|(\P{ASCII}))/gu;
 const LAST_CASED_CHARACTER = 0x1e943;
 
 /**
- * What parsing costs beyond the program, in instructions: Unicode classes are copied, and `(?i)`
- * folds each character of a range.
+ * Returns what parsing costs beyond the program, in instructions: Unicode classes are copied, and
+ * `(?i)` folds each character of a range.
  */
 function parsingCost(pattern: string): number {
   let cost = 20 * (pattern.match(/\\p/gi)?.length ?? 0);

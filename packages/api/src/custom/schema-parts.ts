@@ -12,7 +12,7 @@ export const object = (
   required,
 });
 export const list = (items: JsonSchema): JsonSchema => ({ type: "array", items });
-/** A string enum. */
+/** Returns a string enum. */
 export const choice = (...values: string[]): JsonSchema => ({ type: "string", enum: values });
 /**
  * Adds a field's description, which `kubectl explain` and the generated reference pages show. It

@@ -21,6 +21,7 @@ export type Convert = NonNullable<StorageView["convert"]>;
 export type SchemaOf = (apiVersion: string | undefined) => Structural | undefined;
 
 /**
+ * Creates the view that converts custom resources between a served version and the storage version.
  * @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion
  *   changes
  */

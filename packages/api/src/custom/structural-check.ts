@@ -68,7 +68,7 @@ const isEmpty = (value: unknown): boolean =>
   value === "" ||
   value === false ||
   (Array.isArray(value) && value.length === 0);
-/** Whether a schema uses a keyword. For some keywords, even an empty string counts. */
+/** Returns whether a schema uses a keyword. For some keywords, even an empty string counts. */
 const usesKeyword = (schema: JsonSchema, key: string): boolean =>
   FORBIDDEN_IN_JUNCTORS[key] === "undefined" ? schema[key] !== undefined : !isEmpty(schema[key]);
 

@@ -12,7 +12,10 @@ export function bodyText(body: Uint8Array): string {
   return DECODER.decode(body);
 }
 
-/** @throws DecodeError; ApiError RequestEntityTooLarge */
+/**
+ * Parses JSON after checking that it is within the size limits.
+ * @throws DecodeError; ApiError RequestEntityTooLarge
+ */
 export function parseJson(text: string, budget = new ValueBudget()): unknown {
   checkLimits(text, budget);
   try {

@@ -16,6 +16,7 @@ export interface YamlText {
 }
 
 /**
+ * Parses a YAML or JSON text into a tree.
  * @param strict whether to look for duplicates
  * @throws ApiError BadRequest, or RequestEntityTooLarge if it exceeds a limit of `../limits.ts`
  */

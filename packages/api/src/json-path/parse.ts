@@ -28,7 +28,10 @@ export type Part =
   | { type: "print"; path: Path }
   | { type: "range"; path: Path; parts: readonly Part[] };
 
-/** @throws Error with kubectl's message */
+/**
+ * Parses a JSONPath template, which is text with expressions in braces.
+ * @throws Error with kubectl's message
+ */
 export function parseTemplate(template: string): Part[] {
   const paths: Path[] = [];
   for (let at = 0; at < template.length; ) {

@@ -86,7 +86,7 @@ export function toKubeletFlags(configuration: object): {
 
 const LISTS_OF_OBJECTS = ["registerWithTaints", "shutdownGracePeriodByPodPriority"];
 
-/** Whether a value is flat enough for a flag, whose parser checks the rest. */
+/** Returns whether a value is flat enough for a flag, whose parser checks the rest. */
 function canFormat(field: string, value: unknown): boolean {
   const isFlat = (each: unknown) =>
     Object.values(each ?? {}).every((member) => member === null || typeof member !== "object");
@@ -94,7 +94,7 @@ function canFormat(field: string, value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => isObject(item) && isFlat(item));
 }
 
-/** Whether upstream defaults a field with this value. */
+/** Returns whether upstream defaults a field with this value. */
 function isEmpty(value: unknown): boolean {
   if (value === null || value === undefined || value === "" || value === 0 || value === "0s") {
     return true;

@@ -17,8 +17,8 @@ export function goFormat(value: unknown): string {
 }
 
 /**
- * Like `join`, but doesn't copy the parts. A recursive printer would otherwise copy a long string
- * once for each level around it.
+ * Works like `join`, but doesn't copy the parts. A recursive printer would otherwise copy a long
+ * string once for each level around it.
  */
 export function concat(parts: readonly string[], separator: string): string {
   let text = parts[0] ?? "";

@@ -17,7 +17,10 @@ const MAX_DEPTH = 200;
 /** Go's zero time, which is in the year 1, in seconds since the epoch. */
 const ZERO_TIME_SECONDS = -62135596800;
 
-/** @param budget limits the values of a request body */
+/**
+ * Decodes a protobuf message of this type into a tree. Unknown fields are skipped.
+ * @param budget limits the values of a request body
+ */
 export function decodeMessage(
   type: StructType,
   bytes: Uint8Array,

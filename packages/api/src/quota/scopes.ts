@@ -38,7 +38,7 @@ export function inQuotaScopes(
   return target.resource === "pods" && requirements.every((one) => podInScope(one, object as Pod));
 }
 
-/** Whether a pod has an active deadline, which puts it in the scope "Terminating". */
+/** Returns whether a pod has an active deadline, which puts it in the scope "Terminating". */
 export const isTerminating = ({ spec }: Pod): boolean => (spec?.activeDeadlineSeconds ?? -1) >= 0;
 
 function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod: Pod): boolean {
@@ -63,8 +63,8 @@ function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod:
 }
 
 /**
- * Whether a claim matches a quota scope. While a claim's volume moves from one class to another,
- * the claim counts for both.
+ * Returns whether a claim matches a quota scope. While a claim's volume moves from one class to
+ * another, the claim counts for both.
  */
 function claimInScope(
   { scopeName, operator, values = [] }: ScopeRequirement,

@@ -47,7 +47,7 @@ export const countName = ({ group, resource }: QuotaTarget): string =>
 const isDeviceClaim = ({ group, resource }: QuotaTarget): boolean =>
   group === "resource.k8s.io" && resource === "resourceclaims";
 
-/** Whether pods request a number of devices through this resource. */
+/** Returns whether pods request a number of devices through this resource. */
 const isDeviceResource = (name: string): boolean =>
   isExtendedResourceName(name) || name.startsWith(DEVICE_CLASS_PREFIX);
 

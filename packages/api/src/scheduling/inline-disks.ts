@@ -33,7 +33,7 @@ export function listInlineDisks(pod: Pod): InlineDisk[] {
   );
 }
 
-/** Whether another pod uses one of the disks in a way that rules out sharing it. */
+/** Returns whether another pod uses one of the disks in a way that rules out sharing it. */
 export function conflictsWith(disks: readonly InlineDisk[], other: Pod): boolean {
   return listInlineDisks(other).some((used) =>
     disks.some(({ id, shareable }) => id === used.id && !(shareable && used.shareable)),

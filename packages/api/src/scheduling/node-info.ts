@@ -83,8 +83,8 @@ export class NodeInfo {
   }
 
   /**
-   * Like `requested`, but with the assumed minimum of CPU and memory for containers that request
-   * none.
+   * Works like `requested`, but with the assumed minimum of CPU and memory for containers that
+   * request none.
    */
   estimated(resource: string): number {
     return this.total(ESTIMATED, resource) ?? this.requested(resource);

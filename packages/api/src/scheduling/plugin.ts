@@ -67,7 +67,10 @@ export interface Instance {
    * filter sees them.
    */
   nodeNames?: ReadonlySet<string> | undefined;
-  /** @throws FilterError */
+  /**
+   * Returns why the pod can't run on the node, or undefined if it can.
+   * @throws FilterError
+   */
   filter?(node: NodeInfo): Rejection | undefined;
   /**
    * Called when no node is feasible, before preemption. It may release something that blocks the

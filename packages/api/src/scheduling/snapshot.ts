@@ -46,7 +46,10 @@ export class ClusterIndex {
   /** The number of nodes that have each image. */
   readonly images = new Map<string, number>();
 
-  /** @param sign 1 to add the node with its pods and images, -1 to remove them */
+  /**
+   * Updates the counts for a node that is added or removed.
+   * @param sign 1 to add the node with its pods and images, -1 to remove them
+   */
   countNode(node: NodeInfo, sign: 1 | -1): void {
     this.countImages(node, sign);
     for (const { pod } of node.pods.values()) this.countPod(node, pod, sign);

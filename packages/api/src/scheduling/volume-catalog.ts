@@ -60,8 +60,8 @@ export class VolumeCatalog {
   attachments = (): VolumeAttachment[] => this.listers.attachments.list();
 
   /**
-   * Whether the driver has the capacity to provision a volume of this size for the node. True for
-   * drivers that don't report their capacity, which is most of them.
+   * Returns whether the driver has the capacity to provision a volume of this size for the node.
+   * True for drivers that don't report their capacity, which is most of them.
    */
   hasCapacity(storageClass: StorageClass, size: string, node: Node): boolean {
     if (!this.listers.csiDrivers.get(storageClass.provisioner)?.spec?.storageCapacity) return true;

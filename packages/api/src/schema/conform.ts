@@ -48,6 +48,7 @@ const MAX_PATH_CHARS = 2_048;
 type Tree = Record<string, unknown>;
 
 /**
+ * Checks a decoded tree against the schema of its type, and normalizes it in place.
  * @param converted whether the tree is the result of a strategic merge or an apply. Upstream
  *   converts such a tree instead of decoding it, which truncates integers that overflow 32 bits.
  */

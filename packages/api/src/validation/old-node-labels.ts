@@ -27,6 +27,6 @@ const NODE_LABELS = new Map([
 export const oldLabelWarnings = (field: string, key: string): string[] =>
   NODE_LABELS.has(key) ? [`${field}: ${NODE_LABELS.get(key)}`] : [];
 
-/** Like `oldLabelWarnings`, but the warning repeats the label. */
+/** Works like `oldLabelWarnings`, but the warning repeats the label. */
 export const namedOldLabelWarnings = (field: string, key: string): string[] =>
   NODE_LABELS.has(key) ? [`${field}: ${key} is ${NODE_LABELS.get(key)}`] : [];

@@ -4,8 +4,8 @@ import { ExactReader } from "./exact.ts";
 const LONG_DIGITS = 16;
 
 /**
- * Like JSON.parse, but preserves 64-bit integers (see int64.ts). All API objects are parsed with
- * this, because users store such numbers in custom resources. JSON.stringify serializes them
+ * Works like JSON.parse, but preserves 64-bit integers (see int64.ts). All API objects are parsed
+ * with this, because users store such numbers in custom resources. JSON.stringify serializes them
  * losslessly.
  * @throws SyntaxError from JSON.parse
  */

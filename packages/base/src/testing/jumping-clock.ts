@@ -1,6 +1,6 @@
 import type { Clock } from "../clock.ts";
 
-/** A fake clock that advances whenever a timer is set. */
+/** Returns a fake clock that advances whenever a timer is set. */
 export function jumpingClock(): Clock {
   let nowMs = 0;
   const setTimeout: Clock["setTimeout"] = (run, delayMs) => {

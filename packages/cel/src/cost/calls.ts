@@ -21,12 +21,12 @@ export type CallEstimator = (args: readonly Estimate[], overload: Overload) => C
 export const textCost = ({ size }: Estimate, factor = TRAVERSAL): number =>
   scaleCost(size.max, factor);
 /**
- * The cost of matching: the text is read once, and the work for each character is in proportion to
- * the pattern's length.
+ * Returns the cost of matching: the text is read once, and the work for each character is in
+ * proportion to the pattern's length.
  */
 export const patternCost = (text: Estimate, pattern: Estimate): number =>
   times(scaleCost(plus(text.size.max, 1), TRAVERSAL), scaleCost(pattern.size.max, PATTERN));
-/** The cost of comparing two values. It ends at the latest with the shorter one. */
+/** Returns the cost of comparing two values. It ends at the latest with the shorter one. */
 export const compareCost = (a: Estimate, b: Estimate): number =>
   scaleCost(Math.min(a.size.max, b.size.max), TRAVERSAL);
 
@@ -57,7 +57,8 @@ export function estimateCall(
 }
 
 /**
- * The cost of comparing two values. For the libraries' own types it is constant, except for URLs.
+ * Returns the cost of comparing two values. For the libraries' own types it is constant, except for
+ * URLs.
  */
 function equalityCost(a: Estimate, b: Estimate): number {
   if (a.type.kind !== "opaque" || typeText(a.type) !== typeText(b.type)) return compareCost(a, b);

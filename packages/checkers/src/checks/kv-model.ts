@@ -94,8 +94,8 @@ export const kvModel: KvModel = {
 };
 
 /**
- * Whether a step has certainly changed nothing. A delete without a recorded count may have deleted
- * something.
+ * Returns whether a step has certainly changed nothing. A delete without a recorded count may have
+ * deleted something.
  */
 const isReadStep = (step: KvStep, output: KvOutput | undefined): boolean =>
   step.kind === "get" ||

@@ -18,14 +18,14 @@ export interface Operation<I, O> {
 
 /** A sequential specification. `step` returns new states and never mutates an existing one. */
 export interface Model<S, I, O> {
-  /** The state before the first operation. */
+  /** Returns the state before the first operation. */
   init(): S;
   /**
    * Returns all possible next states if `input` returns `output`, or none if that is impossible in
    * `state`. An undefined output allows every outcome.
    */
   step(state: S, input: I, output: O | undefined): readonly S[];
-  /** Whether an operation with this response is read-only in every state. */
+  /** Returns whether an operation with this response is read-only in every state. */
   isRead(input: I, output: O): boolean;
   /** Returns a key for the state. Two states have the same key only if they are equal. */
   key(state: S): string;

@@ -144,7 +144,7 @@ type Observation = {
   kind: "present" | "absent" | "other";
 };
 
-/** Whether the response of `observer` may depend on what `writer` wrote. */
+/** Returns whether the response of `observer` may depend on what `writer` wrote. */
 function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
   const steps = listWrites(writer);
   if (steps.length === 0) return false;

@@ -19,6 +19,7 @@ export class MemberClient {
   }
 
   /**
+   * Makes one unary gRPC call to the member, and resolves to the encoded response.
    * @param path such as "/etcdserverpb.KV/Range"
    * @throws RpcError
    */

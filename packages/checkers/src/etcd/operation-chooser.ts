@@ -30,7 +30,10 @@ export class OperationChooser {
     this.random = random;
   }
 
-  /** @param nowMs time since the beginning, by the same clock for all clients */
+  /**
+   * Returns a random next operation. The keys change every `KEY_LIFE_MS`.
+   * @param nowMs time since the beginning, by the same clock for all clients
+   */
   choose(nowMs: number): KvInput {
     const { random } = this;
     const generation = Math.floor(nowMs / KEY_LIFE_MS);

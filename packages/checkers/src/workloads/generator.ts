@@ -55,8 +55,8 @@ export class OperationGenerator {
   }
 
   /**
-   * The operations that establish the final state. A dequeue must be repeated until it returns
-   * null.
+   * Returns the operations that establish the final state. A dequeue must be repeated until it
+   * returns null.
    */
   finalOperations(): Invocation[] {
     const keys = new Set(Array.from({ length: this.count }, (_, i) => this.getKey(i + 1)));

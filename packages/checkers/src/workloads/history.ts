@@ -100,10 +100,12 @@ export const isWrite = ({ f }: Invocation): boolean => f !== "read" && f !== "de
 export const isFinalRead = (operation: ClientOperation): boolean =>
   isOk(operation) && operation.f === "read" && operation.final === true;
 
-/** Whose view of the data an operation shows. */
+/**
+ * Returns whose view of the data an operation shows: that of its replica, or else of its client.
+ */
 export const readerName = ({ replica, client }: ClientOperation): string => replica ?? client;
 
-/** The last successful final read of each client and replica, in the history of one key. */
+/** Returns the last successful final read of each client and replica, in the history of one key. */
 export const lastFinalReads = (history: History): History => [
   ...new Map(history.filter(isFinalRead).map((read) => [readerName(read), read])).values(),
 ];

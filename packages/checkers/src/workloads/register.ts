@@ -65,8 +65,8 @@ export function checkRegister(history: History, maxSteps = MAX_STEPS): CheckResu
 }
 
 /**
- * Whether a key ends with the value of a write that its client had given up on before another was
- * acknowledged.
+ * Returns whether a key ends with the value of a write that its client had given up on before
+ * another was acknowledged.
  */
 function mayBeRolledBack(operations: History): boolean {
   const final = operations.findLast(isFinalRead);

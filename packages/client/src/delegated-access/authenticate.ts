@@ -83,8 +83,8 @@ function certificateUser(socket: TLSSocket): User | undefined {
 }
 
 /**
- * Whether the client sent a certificate that fails verification. Such a request is rejected, not
- * treated as anonymous.
+ * Returns whether the client sent a certificate that fails verification. Such a request is
+ * rejected, not treated as anonymous.
  */
 const badCertificate = (socket: TLSSocket): boolean =>
   socket.authorized === false && Object.keys(socket.getPeerCertificate() ?? {}).length > 0;

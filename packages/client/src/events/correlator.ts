@@ -48,7 +48,10 @@ export class EventCorrelator {
   private readonly similar = new Lru<{ messages: Set<string>; lastMs: number }>(MAX_KEYS);
   private readonly buckets = new Lru<{ tokens: number; atMs: number }>(MAX_KEYS);
 
-  /** Whether a report is within the rate limit. Only those that are get passed to `correlate`. */
+  /**
+   * Returns whether a report is within the rate limit. Only those that are get passed to
+   * `correlate`.
+   */
   allow({ object, type }: Report, nowMs: number): boolean {
     const key = `${object}\n${type}`;
     const bucket = this.buckets.get(key) ?? { tokens: BURST, atMs: nowMs };

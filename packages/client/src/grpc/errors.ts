@@ -50,8 +50,8 @@ export function getStatusCode(error: unknown): number | undefined {
 }
 
 /**
- * Whether another server may succeed, because this one did not respond, is overloaded or cannot
- * reach etcd.
+ * Returns whether another server may succeed, because this one did not respond, is overloaded or
+ * cannot reach etcd.
  */
 export function shouldFailOver(error: RpcError): boolean {
   if (!grpcToApiStatus(error)) return NO_RESPONSE_CODES.includes(error.code);

@@ -83,8 +83,8 @@ export class LeaderElector {
   }
 
   /**
-   * Health check: returns an error message if we still lead with an expired lease, otherwise
-   * undefined.
+   * Checks the elector's health. Returns an error message if it still leads with an expired lease,
+   * otherwise undefined.
    */
   fault(): string | undefined {
     const expiredMs = this.deps.clock.monotonic() - this.renewedMs - this.config.leaseDurationMs;

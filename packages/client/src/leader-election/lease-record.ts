@@ -20,6 +20,8 @@ export interface Observation {
 export type Decision = "hold" | "take" | "wait";
 
 /**
+ * Returns a new observation of a lease if its holder, renewal time or transition count has changed,
+ * and otherwise `before`.
  * @param ownDurationMs the duration of our own leases, which counts if the holder has written none
  */
 export function observe(

@@ -98,8 +98,8 @@ const accountAddons = (_spec: ClusterSpec): Addon[] => [
 ];
 
 /**
- * Whether the cluster gets the pod network addon. On other clusters, the kubelets connect the pods,
- * or the user installs a network.
+ * Returns whether the cluster gets the pod network addon. On other clusters, the kubelets connect
+ * the pods, or the user installs a network.
  */
 const hasNetworkAddon = (spec: ClusterSpec): boolean =>
   spec.multiHost !== undefined ||
@@ -221,7 +221,7 @@ export async function applyAddons(
   return kept;
 }
 
-/** Like `applyAddons`, for kube-proxy's DaemonSet alone. */
+/** Works like `applyAddons`, for kube-proxy's DaemonSet alone. */
 export const applyKubeProxy = (
   client: ApiClient,
   clock: Clock,

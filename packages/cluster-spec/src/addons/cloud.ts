@@ -10,7 +10,7 @@ import type { AddonConfig } from "./objects.ts";
 /** The name under which the CSI driver (extras/cloud/csi) registers. */
 const DISK_DRIVER = "disk.flotilla.dev";
 
-/** The CSI node plugin, which lets pods on every node use cloud volumes. */
+/** Returns the CSI node plugin, which lets pods on every node use cloud volumes. */
 export const cloudDisk = ({ image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",

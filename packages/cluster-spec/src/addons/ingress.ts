@@ -74,8 +74,8 @@ export const ingressService: Service = {
 };
 
 /**
- * The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway
- * that needs it.
+ * Returns the Deployment of the proxy. It has no replicas until the controller manager sees an
+ * Ingress or a Gateway that needs it.
  */
 export function ingressDeployment(config: AddonConfig): Deployment {
   const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);

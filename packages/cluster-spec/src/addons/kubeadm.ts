@@ -60,8 +60,8 @@ const RBAC = "rbac.authorization.k8s.io";
 const group = (name: string) => ({ apiGroup: RBAC, kind: "Group", name });
 
 /**
- * The ConfigMap kubelet-config, and the permission to read it. kubeadm copies it to a node's
- * config.yaml when the node joins, and with `kubeadm upgrade node phase kubelet-config`.
+ * Returns the ConfigMap kubelet-config, and the permission to read it. kubeadm copies it to a
+ * node's config.yaml when the node joins, and with `kubeadm upgrade node phase kubelet-config`.
  */
 export function kubeletConfigObjects(configuration: string) {
   const metadata = { name: "kubeadm:kubelet-config", namespace: "kube-system" };

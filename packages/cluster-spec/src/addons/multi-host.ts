@@ -13,8 +13,8 @@ const KUBECONFIG = "kubeconfig.conf";
 const VOLUME = "access";
 
 /**
- * Whether kube-proxy and DNS use service accounts. A node that has joined with a token has no
- * certificates for them.
+ * Returns whether kube-proxy and DNS use service accounts. A node that has joined with a token has
+ * no certificates for them.
  */
 export const usesServiceAccounts = ({ multiHost, blank }: ClusterSpec): boolean =>
   multiHost !== undefined || blank !== undefined;
@@ -26,9 +26,9 @@ export const serviceAccount = (name: string) => ({
 });
 
 /**
- * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs
- * the components. A host has only one, which can be any runtime if it joined with kubeadm, and
- * upstream's kubeadm creates no RuntimeClass.
+ * Returns the RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of
+ * which runs the components. A host has only one, which can be any runtime if it joined with
+ * kubeadm, and upstream's kubeadm creates no RuntimeClass.
  */
 export const componentRuntime = (spec: ClusterSpec): { runtimeClassName?: string } =>
   spec.multiHost || !getDistribution(spec).capabilities.ownManifests

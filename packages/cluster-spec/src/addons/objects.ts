@@ -73,8 +73,8 @@ export const kubeProxyConfig = (spec: ClusterSpec): ConfigMap =>
   });
 
 /**
- * Whether kube-proxy reads its configuration from a ConfigMap. In the clone of an untrusted file,
- * the API must not decide which files kube-proxy reads.
+ * Returns whether kube-proxy reads its configuration from a ConfigMap. In the clone of an untrusted
+ * file, the API must not decide which files kube-proxy reads.
  */
 export const hasProxyConfig = (spec: ClusterSpec): boolean =>
   getDistribution(spec).capabilities.proxyConfigFile && !spec.deniesHostAccess;

@@ -39,7 +39,7 @@ export function planAddon(
   return { kind: "patch", body };
 }
 
-/** Whether the live object already has all fields of the desired one. */
+/** Returns whether the live object already has all fields of the desired one. */
 export const isApplied = (live: KubeObject, desired: KubeObject): boolean =>
   matchesApplied(live, plain(desired));
 
@@ -62,7 +62,7 @@ function difference(from: Json, to: Json): Json | undefined {
   return Object.fromEntries([...removed, ...changed]);
 }
 
-/** Whether all fields that a patch would overwrite still have the values in `last`. */
+/** Returns whether all fields that a patch would overwrite still have the values in `last`. */
 function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boolean {
   return Object.entries(patch).every(([key, child]) => {
     const before = last[key];
@@ -74,8 +74,8 @@ function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boole
 }
 
 /**
- * Whether the live value matches the applied one. It may have extra fields, which the API server
- * defaults.
+ * Returns whether the live value matches the applied one. It may have extra fields, which the API
+ * server defaults.
  */
 function matchesApplied(live: Json, applied: Json): boolean {
   if (isJsonObject(applied)) {

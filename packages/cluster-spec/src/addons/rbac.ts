@@ -20,7 +20,7 @@ const group = (name: string) => ({ apiGroup: API_GROUP, kind: "Group", name });
 const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SYSTEM });
 
 /**
- * Permissions of per-node components beyond upstream's default roles.
+ * Returns permissions of per-node components beyond upstream's default roles.
  * @param hasAccounts whether kube-proxy and DNS use service accounts rather than client
  *   certificates
  */

@@ -53,8 +53,8 @@ export const auditPolicyFile = (layout: NodeLayout): string =>
 export const auditLogFile = (layout: NodeLayout): string => join(layout.logs, "flotilla/audit.log");
 
 /**
- * Flags of the API server for its audit log. Users who set up their own audit log replace all of
- * them.
+ * Returns the API server's flags for its audit log. Users who set up their own audit log replace
+ * all of them.
  */
 export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout): string[] {
   if (hasCustomAudit(userFlags)) return [];

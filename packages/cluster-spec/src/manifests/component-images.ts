@@ -24,7 +24,7 @@ const formatImage = (component: string, binary?: Binary): string =>
     ? `${UPSTREAM_PREFIX}${component}:v${binary.version}`
     : `flotilla/${component}:${VERSION_TAG}`;
 
-/** Whether an image runs a binary of one of the cluster's releases. */
+/** Returns whether an image runs a binary of one of the cluster's releases. */
 export const isUpstreamImage = (name = ""): boolean => name.startsWith(UPSTREAM_PREFIX);
 
 /**

@@ -27,8 +27,8 @@ export function normalizeHost(text = ""): string {
 }
 
 /**
- * Whether a host is a local name. Browsers never resolve these through DNS, so they are safe from
- * DNS rebinding.
+ * Returns whether a host is a local name. Browsers never resolve these through DNS, so they are
+ * safe from DNS rebinding.
  */
 export const isLocal = (host: string): boolean =>
   host === "localhost" || host.endsWith(LOCAL) || isIP(host) !== 0;

@@ -11,8 +11,8 @@ function localInterfaces(): Set<string> {
 }
 
 /**
- * Whether a pod is still attached to this node's network. A restarted node has a new network
- * namespace: its old pods' processes keep running, but their veth pairs no longer exist.
+ * Returns whether a pod is still attached to this node's network. A restarted node has a new
+ * network namespace: its old pods' processes keep running, but their veth pairs no longer exist.
  */
 export function isConnected(hostInterfaces: string[]): boolean {
   if (hostInterfaces.length === 0) return true;

@@ -39,7 +39,7 @@ export interface PodNetwork {
    */
   problem(): Promise<string | undefined>;
   add(attachment: Attachment): Promise<PodConnection>;
-  /** Like `add`, but resolves to the result of the last plugin. */
+  /** Works like `add`, but resolves to the result of the last plugin. */
   attach(attachment: Attachment): Promise<CniResult>;
   /**
    * Detaches a pod from the network. The call is idempotent, and succeeds if the network namespace

@@ -21,8 +21,8 @@ export function parseLogLine(line: Buffer): LogLine | undefined {
 }
 
 /**
- * Whether a log record completes a container's line. Long lines are split into several partial
- * records.
+ * Returns whether a log record completes a container's line. Long lines are split into several
+ * partial records.
  */
 export function endsLine(line: Buffer): boolean {
   return parseLogLine(line)?.text.at(-1) === NEWLINE[0];

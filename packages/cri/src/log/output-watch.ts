@@ -28,7 +28,10 @@ export class OutputWatch {
     this.copy = copy;
   }
 
-  /** @param dir the directory with the container's output files */
+  /**
+   * Starts to watch a container's output, and replaces any earlier watch with this ID.
+   * @param dir the directory with the container's output files
+   */
   add(id: string, dir: string): void {
     this.remove(id);
     const timer = this.clock.setTimeout(() => this.poll(id, dir), POLL_INTERVAL_MS);

@@ -7,6 +7,8 @@ export class SingleFlight {
   private readonly running = new Map<string, Promise<unknown>>();
 
   /**
+   * Runs `begin`, unless a call with the same key is in progress. In that case it returns that
+   * call's promise.
    * @param key identifies what the call creates. Calls with the same key must have the same result.
    */
   join<T>(key: readonly unknown[], begin: () => Promise<T>): Promise<T> {

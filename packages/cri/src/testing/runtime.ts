@@ -66,7 +66,10 @@ export async function busyboxRoot(dir: string): Promise<string> {
   return dir;
 }
 
-/** @param options.subnet must be unique to the calling test, because tests run concurrently */
+/**
+ * Starts a container runtime for a test, with a temporary directory and a bridge network.
+ * @param options.subnet must be unique to the calling test, because tests run concurrently
+ */
 export async function startRuntime(
   main: string,
   options: { isolated: boolean; subnet: string; args?: string[] },

@@ -39,7 +39,7 @@ export function getAliasRange({ bits, address, prefix }: IpRange): IpRange {
   return { bits, prefix, address: replacePrefix({ bits, value: address }).value };
 }
 
-/** Whether every address in a CIDR has an alias, and none is an alias itself. */
+/** Returns whether every address in a CIDR has an alias, and none is an alias itself. */
 export function canHaveAliases(range: string): boolean {
   const parsed = parseCidr(range);
   const aliases = mustParseCidr(ALIASES[getIpFamily(range)]);

@@ -17,7 +17,7 @@ export interface Applied {
 }
 
 /**
- * Client-side apply: creates the object, or patches it to match the manifest. Fields set by other
+ * Creates the object, or patches it to match the manifest (client-side apply). Fields set by other
  * writers are preserved.
  * @throws ApiError
  */

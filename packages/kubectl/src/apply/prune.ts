@@ -66,7 +66,10 @@ type PruneCall = Pick<Call, "kinds" | "server" | "env" | "printErr"> & {
   readonly flags: PruneFlags;
 };
 
-/** @throws CommandError if the flags conflict */
+/**
+ * Checks that --prune, --all, --selector and --server-side can be used together as given.
+ * @throws CommandError if the flags conflict
+ */
 export function checkPrune({ all, selector, prune, "server-side": serverSide }: PruneFlags): void {
   if (all && selector !== "") {
     throw new CommandError("cannot set --all and --selector at the same time");

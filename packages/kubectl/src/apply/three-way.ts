@@ -12,7 +12,11 @@ import { type Field, findStruct, type StructType } from "@flotilla/api/schema/sc
 
 type Obj = Record<string, unknown>;
 
-/** @param schema undefined for custom resources */
+/**
+ * Returns the patch that gives `live` the fields of `modified`, and deletes those that were applied
+ * last time but are now missing.
+ * @param schema undefined for custom resources
+ */
 export function threeWayPatch(
   schema: StructType | undefined,
   last: Obj,

@@ -82,8 +82,8 @@ export const remove = command({
 });
 
 /**
- * Whether the command ignores objects that don't exist. A bulk delete ignores objects that were
- * deleted concurrently.
+ * Returns whether the command ignores objects that don't exist. A bulk delete ignores objects that
+ * were deleted concurrently.
  */
 function ignoresMissing(call: DeleteCall): boolean {
   const { flags } = call;

@@ -13,6 +13,7 @@ const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]
   a < b ? -1 : 1;
 
 /**
+ * Writes a section that describes each container, with its status if there is one.
  * @param indent "  " inside of a pod template, where names are indented by one more space
  * @param pod whose fields the environment may refer to
  */
@@ -193,7 +194,8 @@ function environment(out: Description, container: Container, pod: Pod | undefine
 }
 
 /**
- * The value of a field such as metadata.name or metadata.labels['app'], as the container sees it.
+ * Returns the value of a field such as metadata.name or metadata.labels['app'], as the container
+ * sees it.
  */
 function resolveFieldRef(pod: Pod | undefined, path: string): string {
   if (!pod) return "";

@@ -6,7 +6,10 @@ import type { Description } from "./description.ts";
 export interface Reader {
   /** Returns undefined if the object can't be read. */
   get<T = KubeObject>(path: string): Promise<T | undefined>;
-  /** @throws ApiError */
+  /**
+   * Lists the objects at an API path.
+   * @throws ApiError
+   */
   list<T = KubeObject>(path: string, query?: Query): Promise<T[]>;
 }
 

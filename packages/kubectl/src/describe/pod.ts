@@ -90,7 +90,7 @@ function conditions(out: Description, { spec, status }: Pod): void {
   for (const each of all) out.line(1, `${each.type} `, `${each.status} `);
 }
 
-/** The object's controller, such as "ReplicaSet/web-1". */
+/** Returns the object's controller, such as "ReplicaSet/web-1". */
 export function formatController({ metadata }: { metadata: Pod["metadata"] }): string | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
   return owner && `${owner.kind}/${owner.name}`;

@@ -62,7 +62,10 @@ const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: 
   ],
 };
 
-/** @param indent "  " inside of a pod template */
+/**
+ * Writes the Volumes section, with the name and source of each volume.
+ * @param indent "  " inside of a pod template
+ */
 export function describeVolumes(
   out: Description,
   volumes: readonly Volume[] = [],

@@ -68,7 +68,10 @@ function fieldAt(schema: Schema, path: readonly string[], document: Document): S
   return field && fieldAt(field, rest, document);
 }
 
-/** @returns undefined if there is no such field */
+/**
+ * Returns the documentation of a kind or field in the format `plaintext-openapiv2`.
+ * @returns undefined if there is no such field
+ */
 export function explainOpenApiV2(
   schema: Schema,
   path: readonly string[],

@@ -63,7 +63,7 @@ export function explainField(
   return undefined;
 }
 
-/** The descriptions of a schema and of everything that it consists of. */
+/** Returns the descriptions of a schema and of everything that it consists of. */
 function descriptions(schema: Schema, document: Document): string {
   const target = resolveRef(schema, document);
   const descriptionText = target.description ? `${target.description}\n` : "";

@@ -34,7 +34,7 @@ export function resolveRef(schema: Schema, { components }: Document): Schema {
   return ($ref?.startsWith(PREFIX) && components?.schemas?.[$ref.slice(PREFIX.length)]) || schema;
 }
 
-/** The schema of a map's values. */
+/** Returns the schema of a map's values. */
 export const getValuesSchema = ({ additionalProperties }: Schema): Schema | undefined =>
   isObject(additionalProperties) ? (additionalProperties as Schema) : undefined;
 

@@ -11,7 +11,11 @@ export interface Flag<T = unknown> {
   readonly bare?: string;
   /** The deprecation message. */
   readonly deprecated?: string;
-  /** @throws Error with the message of Go's parser */
+  /**
+   * Converts the text of a flag to its value. `before` is the value so far, if the flag is
+   * repeated.
+   * @throws Error with the message of Go's parser
+   */
   parse(text: string, before: T | undefined): T;
 }
 
@@ -30,7 +34,7 @@ export const bool = (help: string, short?: string): Flag<boolean> => ({
   parse: parseBool,
 });
 
-/** A boolean flag that is true unless it is turned off, as with `--wait=false`. */
+/** Defines a boolean flag that is true unless it is turned off, as with `--wait=false`. */
 export const boolOnByDefault = (help: string, short?: string): Flag<boolean> => ({
   ...bool(help, short),
   initial: true,
@@ -52,7 +56,7 @@ export const int = (help: string, initial = 0): Flag<number> => ({
   parse: parseInteger,
 });
 
-/** A duration in milliseconds, such as 5m30s. */
+/** Defines a flag that takes a duration such as 5m30s. Its value is in milliseconds. */
 export const duration = (help: string, initialMs = 0): Flag<number> => ({
   initial: initialMs,
   help,
@@ -60,7 +64,7 @@ export const duration = (help: string, initialMs = 0): Flag<number> => ({
   parse: parseDurationFlag,
 });
 
-/** A comma-separated list. The flag may be repeated. */
+/** Defines a flag that takes a comma-separated list and may be repeated. */
 export const list = (help: string, short?: string): Flag<readonly string[]> => ({
   initial: [],
   help,
@@ -91,7 +95,10 @@ function parseInteger(value: string): number {
   return Number(value);
 }
 
-/** @throws Error with the message of Go's time.ParseDuration */
+/**
+ * Parses a duration such as "5m30s" into milliseconds.
+ * @throws Error with the message of Go's time.ParseDuration
+ */
 export function parseDurationFlag(value: string): number {
   const durationMs = parseDuration(value);
   if (durationMs !== undefined) return durationMs;

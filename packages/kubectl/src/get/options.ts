@@ -28,7 +28,7 @@ export const GET_FLAGS = {
 
 export type GetCall = Call<typeof GET_FLAGS>;
 
-/** Whether the output is a server-side table. */
+/** Returns whether the output is a server-side table. */
 export const isTable = ({ flags: { output, template } }: GetCall): boolean =>
   (output === "" && template === "") || output === "wide";
 

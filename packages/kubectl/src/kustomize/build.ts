@@ -107,6 +107,7 @@ class Target {
   }
 
   /**
+   * Loads and generates the objects of a kustomization, and returns them with its changes applied.
    * @param resources those accumulated so far. A component modifies the objects of the
    *   kustomization that includes it
    */

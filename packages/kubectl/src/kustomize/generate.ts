@@ -17,7 +17,11 @@ interface WithData extends KubeObject {
   type?: string;
 }
 
-/** @param at returns the path of a file that the kustomization names */
+/**
+ * Builds the ConfigMap or Secret that a generator describes, from its literals, files and env
+ * files.
+ * @param at returns the path of a file that the kustomization names
+ */
 export async function generate(
   kind: "ConfigMap" | "Secret",
   {

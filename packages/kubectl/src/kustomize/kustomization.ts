@@ -233,7 +233,10 @@ export const deprecationWarnings = (kustomization: Kustomization): string[] =>
         `# Warning: '${field}' is deprecated. Please use '${other}' instead. Run 'kustomize edit fix' to update your Kustomization automatically.\n`,
     );
 
-/** @throws CommandError */
+/**
+ * Parses and validates the text of a kustomization file.
+ * @throws CommandError
+ */
 export function readKustomization(text: string, path: string): Kustomization {
   const [tree = {}] = readDocuments(text, path);
   if (!isObject(tree)) {

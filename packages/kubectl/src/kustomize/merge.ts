@@ -14,7 +14,10 @@ const withoutDirective = ({ [DIRECTIVE]: _, ...rest }: Obj): Obj => rest;
 
 const withoutNulls = (items: unknown[]): unknown[] => items.filter((item) => item !== null);
 
-/** @returns undefined if the patch deletes the object */
+/**
+ * Returns the result of a strategic merge patch, without changing `live`.
+ * @returns undefined if the patch deletes the object
+ */
 export function mergePatch(type: StructType | undefined, live: Obj, patch: Obj): Obj | undefined {
   if (patch[DIRECTIVE] === "delete") return undefined;
   if (patch[DIRECTIVE] === "replace") return withoutDirective(patch);

@@ -70,7 +70,7 @@ export class Resource {
     return CLUSTER_SCOPED.has(`${this.group}/${this.kind}`);
   }
 
-  /** Whether `other` identifies this object, by its current or a previous name. */
+  /** Returns whether `other` identifies this object, by its current or a previous name. */
   isNamed(other: KubeObject): boolean {
     const { kind, apiVersion = "", metadata } = other;
     const isSame = ({ name, namespace }: Name) =>

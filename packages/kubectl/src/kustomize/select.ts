@@ -18,8 +18,8 @@ function matches(pattern: string | undefined, text = ""): boolean {
 }
 
 /**
- * Whether a selector matches this object. Its fields are regular expressions, and previous names
- * match too.
+ * Returns whether a selector matches this object. Its fields are regular expressions, and previous
+ * names match too.
  */
 export function isSelected(
   resource: Resource,

@@ -43,7 +43,10 @@ export function addAffixes(
 
 const SCALED = ["Deployment", "StatefulSet", "ReplicaSet", "ReplicationController"];
 
-/** @throws CommandError if there is no such workload */
+/**
+ * Sets `spec.replicas` of the workloads that have this name now, or had it before.
+ * @throws CommandError if there is no such workload
+ */
 export function setReplicas(
   resources: readonly Resource[],
   { name, count }: { name: string; count: number },

@@ -21,7 +21,7 @@ export interface FileOptions {
   readonly recursive: boolean;
 }
 
-/** Whether -f or -k was given. */
+/** Returns whether -f or -k was given. */
 export const hasFileArguments = ({
   filename,
   kustomize,
@@ -66,7 +66,10 @@ export async function readFiles(
   return { found: found.filter(({ object }) => matcher.matches(object.metadata.labels)), errors };
 }
 
-/** @throws CommandError if a file doesn't exist */
+/**
+ * Reads the manifests that -f names, or builds those of the kustomization that -k names.
+ * @throws CommandError if a file doesn't exist
+ */
 export async function readTexts(
   env: Environment,
   { filename, kustomize, recursive }: FileOptions,

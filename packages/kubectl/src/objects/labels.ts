@@ -28,7 +28,10 @@ export type MetadataField = "labels" | "annotations";
 /** Returns the operation to report, such as "labeled". */
 export type Outcome = (added: number, removed: number) => string;
 
-/** @throws CommandError if there is nothing to do */
+/**
+ * Checks that the flags and arguments of `label` or `annotate` are complete and don't conflict.
+ * @throws CommandError if there is nothing to do
+ */
 export function checkMetadataFlags(
   { flags }: MetadataCall,
   resources: readonly string[],

@@ -39,7 +39,7 @@ export async function findReplicaSets(
   return { old: owned.filter((set) => set !== newest), newest };
 }
 
-/** Whether two templates are equal, ignoring the pod-template-hash label. */
+/** Returns whether two templates are equal, ignoring the pod-template-hash label. */
 export const sameTemplate = (
   a: PodTemplateSpec | undefined,
   b: PodTemplateSpec | undefined,

@@ -48,7 +48,7 @@ const validate: Flag<Validation> = {
 
 export const VALIDATE = { validate };
 
-/** The flags of all commands that change objects. */
+/** Returns the flags of all commands that change objects. */
 export const writeFlags = (fieldManager: string) => ({
   ...OUTPUT_FLAGS,
   "dry-run": dryRun,
@@ -101,7 +101,7 @@ export async function resultPrinter(
   return (object) => print(printer(object));
 }
 
-/** Whether -o selects entire objects rather than a summary of the operation. */
+/** Returns whether -o selects entire objects rather than a summary of the operation. */
 export const printsObjects = ({ flags: { output } }: WriteCall): boolean =>
   output !== "" && output !== "name";
 

@@ -3,7 +3,7 @@ import { isObject } from "@flotilla/api";
 import { exponentText, floatText, goSource, goText, quote } from "./go-text.ts";
 import { type GoNumber, getGoType, toGoNumber } from "./go-values.ts";
 
-/** Like fmt.Sprint: adds a space between two values if neither is a string. */
+/** Works like fmt.Sprint: adds a space between two values if neither is a string. */
 export const sprint = (values: readonly unknown[]): string =>
   values
     .map(
@@ -23,7 +23,7 @@ interface Verb {
 
 const VERB = /%([-+# 0]*)(?:\[(\d+)\])?(\*|\d+)?(?:\.(\*|\d*))?(?:\[(\d+)\])?(.)?/gsu;
 
-/** Like fmt.Sprintf. As in Go, format errors appear in the output. */
+/** Works like fmt.Sprintf. As in Go, format errors appear in the output. */
 export function printf(format: string, ...values: unknown[]): string {
   let next = 0;
   let isReordered = false;

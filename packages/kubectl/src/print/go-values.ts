@@ -39,8 +39,8 @@ export function getGoType(value: unknown): string {
 }
 
 /**
- * Whether a Go template treats the value as true. Everything is true except false, 0, nil and empty
- * values.
+ * Returns whether a Go template treats the value as true. Everything is true except false, 0, nil
+ * and empty values.
  */
 export function isTrue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0;

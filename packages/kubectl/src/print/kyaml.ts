@@ -26,7 +26,7 @@ function node(value: unknown, level: number): string {
   return `{\n${lines.join("")}${indentation(level)}}`;
 }
 
-/** A list that only has lists and objects shares their brackets: [{ … }, { … }]. */
+/** Formats a list. One that only has lists and objects shares their brackets: [{ … }, { … }]. */
 function list(items: readonly unknown[], level: number): string {
   if (items.length === 0) return "[]";
   if (items.every((item) => Array.isArray(item) || isObject(item))) {

@@ -97,7 +97,7 @@ const SEXAGESIMAL = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 const TIMESTAMP =
   /^\d{4}-\d{1,2}-\d{1,2}(?:(?:[Tt]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?(?:Z|[-+]\d\d:\d\d))|(?: \d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?))?$/;
 
-/** Whether the text without quotes would be a boolean, a number, a time or null. */
+/** Returns whether the text without quotes would be a boolean, a number, a time or null. */
 export function parsesAsNonString(text: string): boolean {
   if (RESERVED_WORDS.test(text)) return true;
   if (!/^[-+.\d]/.test(text)) return false;
@@ -114,7 +114,7 @@ const hasSpecial = (text: string): boolean => SPECIAL.test(text) || /[\x85\u2028
 const needsQuotes = (text: string): boolean =>
   /^(?:---|\.\.\.)|^[#,[\]{}&*!|>'"%@`]|^[?:-](?:\s|$)|:(?:\s|$)|\s#|^\s|\s$/.test(text);
 
-/** Whether the string can be written as a literal block (`|`). */
+/** Returns whether the string can be written as a literal block (`|`). */
 const isPlainBlock = (text: string): boolean => !hasSpecial(text) && !/ \n| $/.test(text);
 
 function literal(text: string, indent: number): string {
@@ -232,7 +232,9 @@ function digitsFrom(chars: readonly string[], start: number): string {
   return chars.slice(start, end).join("");
 }
 
-/** Whether a nonzero digit precedes this position, so that a 0 here isn't a leading zero. */
+/**
+ * Returns whether a nonzero digit precedes this position, so that a 0 here isn't a leading zero.
+ */
 function followsNumber(chars: readonly string[], start: number): boolean {
   for (let at = start - 1; isDigit(chars[at]); at--) if (chars[at] !== "0") return true;
   return false;

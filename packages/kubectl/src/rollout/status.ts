@@ -11,7 +11,10 @@ export interface RolloutStatus {
 const waiting = (text: string): RolloutStatus => ({ text, done: false });
 const done = (text: string): RolloutStatus => ({ text, done: true });
 
-/** @throws CommandError if the rollout has failed */
+/**
+ * Returns the progress of the rollout of a Deployment, DaemonSet or StatefulSet.
+ * @throws CommandError if the rollout has failed
+ */
 export function rolloutStatus(object: KubeObject, revision: number): RolloutStatus {
   if (object.kind === "Deployment") return ofDeployment(object as Deployment, revision);
   return object.kind === "DaemonSet"

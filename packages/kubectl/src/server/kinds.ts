@@ -57,7 +57,7 @@ export class Kinds {
     return found;
   }
 
-  /** Like `named`, but returns undefined if the server has no such kind. */
+  /** Works like `named`, but returns undefined if the server has no such kind. */
   find(name: string): Promise<Kind | undefined> {
     return this.search((kinds) => findNamed(kinds, name));
   }

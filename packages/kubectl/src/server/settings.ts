@@ -27,7 +27,10 @@ export function buildHeaders({ user }: Pick<ResolvedContext, "user">, flags: Ide
   return headers;
 }
 
-/** @throws CommandError with client-go's message */
+/**
+ * Parses a timeout into milliseconds. A number without a unit means seconds.
+ * @throws CommandError with client-go's message
+ */
 export function parseTimeout(text: string): number {
   try {
     return /^\d+$/.test(text) ? Number(text) * 1000 : parseDurationFlag(text);

@@ -8,7 +8,10 @@ const FILES = ["libfuse3.so.4", "libfuse3.so.3"];
 
 let library: LibraryHandle | undefined;
 
-/** @throws Error if libfuse 3 isn't installed */
+/**
+ * Returns libfuse 3, which is loaded on the first call.
+ * @throws Error if libfuse 3 isn't installed
+ */
 export function loadLibfuse(): LibraryHandle {
   if (library) return library;
   const failures: unknown[] = [];

@@ -179,7 +179,7 @@ const reply = {
   handle: (request: Pointer, fh: number) => fuse.replyOpen(request, encodeFileInfo(fh)),
   written: (request: Pointer, count: number) => fuse.replyWrite(request, count),
   data: (request: Pointer, data: Buffer) => fuse.replyBuffer(request, data, data.length),
-  /** A request with the size 0 only asks for the size of the value. */
+  /** Replies with an extended attribute's value, or with its size if the request has the size 0. */
   xattr: (request: Pointer, value: Buffer | number) =>
     typeof value === "number"
       ? fuse.replyXattrSize(request, value)

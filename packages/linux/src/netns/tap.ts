@@ -72,7 +72,7 @@ function bringUp(name: string): void {
   }
 }
 
-/** A struct ifreq with flags. */
+/** Builds a struct ifreq with an interface's name and flags. */
 function request(name: string, flags: number): Buffer {
   const bytes = Buffer.alloc(IFREQ_BYTES);
   bytes.write(name, 0, IFNAMSIZ - 1, "latin1");

@@ -31,7 +31,10 @@ function manifestHeaders(manifest: string): Record<string, string> {
   return { "content-type": type, "docker-content-digest": computeDigest(manifest) };
 }
 
-/** @param port 0 means any free port */
+/**
+ * Starts an image registry for tests in this process.
+ * @param port 0 means any free port
+ */
 export async function startRegistry(port = 0): Promise<TestRegistry> {
   const manifests = new Map<string, string>();
   const blobs = new Map<string, Buffer | { path: string }>();

@@ -22,7 +22,10 @@ export interface CallHead {
 export interface Http2Requests {
   readonly scheme: "http" | "https";
   readonly authority: string;
-  /** @param headers the block that `encodeHeaders` returns */
+  /**
+   * Opens a stream with these request headers.
+   * @param headers the block that `encodeHeaders` returns
+   */
   request(headers: Buffer, handler: StreamHandler): OpenStream;
 }
 
@@ -85,8 +88,8 @@ export const noResponseError = () =>
   new RpcError(Code.INTERNAL, "the call ended without a response");
 
 /**
- * Whether the request was never sent, or the server refused the stream unprocessed. Such a call is
- * safe to retry.
+ * Returns whether the request was never sent, or the server refused the stream unprocessed. Such a
+ * call is safe to retry.
  */
 export const isUnsent = (error: unknown): boolean =>
   error instanceof RpcError && error.cause instanceof UnsentError;

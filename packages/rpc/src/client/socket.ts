@@ -25,7 +25,7 @@ export type TlsOptions = Pick<
 >;
 
 /**
- * Whether a connection uses TLS. The URL is "https://host:port", "http://host:port" or
+ * Returns whether a connection uses TLS. The URL is "https://host:port", "http://host:port" or
  * "unix:///path". A unix socket uses TLS if TLS options are given.
  */
 export const isSecure = ({ protocol }: URL, tls: TlsOptions | undefined): boolean =>

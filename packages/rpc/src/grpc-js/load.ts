@@ -11,7 +11,7 @@ let loading: Promise<GrpcJs> | undefined;
 export const loadGrpcJs = (): Promise<GrpcJs> => (loading ??= import("@grpc/grpc-js"));
 
 /**
- * The serializer and deserializer of every method: messages are encoded and decoded above the
- * transport.
+ * Returns the message unchanged. It is the serializer and deserializer of every method, because
+ * messages are encoded and decoded above the transport.
  */
 export const passThrough = (message: Buffer): Buffer => message;

@@ -8,7 +8,10 @@ const MAX_INTEGER = 0xffffffff;
  */
 const MAX_INTEGER_BYTES = 5;
 
-/** @throws ConnectionError always */
+/**
+ * Fails the connection with a compression error for a malformed header block.
+ * @throws ConnectionError always
+ */
 export function throwMalformed(what: string): never {
   throw new ConnectionError(ERROR.compression, `HPACK: ${what}`);
 }

@@ -73,10 +73,7 @@ export class Incoming {
     this.reader.read(chunk);
   }
 
-  /**
-   * Called when the connection closes. No more frames are dispatched, not even from the current
-   * chunk.
-   */
+  /** Stops dispatching frames, even those of the current chunk, when the connection closes. */
   stop(): void {
     this.stopped = true;
   }

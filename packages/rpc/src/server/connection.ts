@@ -164,8 +164,8 @@ export class Connection {
   }
 
   /**
-   * Must be called periodically. Pings an idle client, and closes the connection if it hasn't
-   * responded by the next call.
+   * Pings an idle client, and closes the connection if it hasn't responded by the next call. It
+   * must be called periodically.
    */
   checkKeepalive(): void {
     if (this.closed) return;

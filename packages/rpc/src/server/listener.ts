@@ -95,7 +95,10 @@ export class Listener {
     }
   }
 
-  /** @throws Error if the address is in use or invalid */
+  /**
+   * Starts to listen on a TCP port, and resolves once it is bound.
+   * @throws Error if the address is in use or invalid
+   */
   listen(port: number, host: string): Promise<void> {
     return this.bind({ port, host });
   }

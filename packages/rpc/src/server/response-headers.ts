@@ -23,8 +23,8 @@ export class ResponseHeaders {
   private readonly indexed: ("type" | "status")[] = [];
 
   /**
-   * Called when the client's table is smaller than the default. The table is no longer used, and
-   * the next block must signal that (RFC 7541, §4.2).
+   * Stops using the table, because the client's is smaller than the default. The next block must
+   * signal that (RFC 7541, §4.2).
    */
   dropTable(): void {
     this.resize = this.mayIndex;

@@ -63,7 +63,10 @@ export class UnaryCall extends Call {
     return this.stream.borrow?.(sizeBytes);
   }
 
-  /** @param framed the message together with its frame header (`sealFrame`) */
+  /**
+   * Sends a response that is already framed, and completes the call with status OK.
+   * @param framed the message together with its frame header (`sealFrame`)
+   */
   replyFramed(framed: Buffer): void {
     if (!this.stream.ended) {
       this.stats.send(framed);

@@ -54,7 +54,10 @@ export function createRouter(
   return router;
 }
 
-/** @throws Error that names the address if the server cannot listen on it */
+/**
+ * Starts a gRPC server on a TCP address or a unix socket, and resolves once it listens.
+ * @throws Error that names the address if the server cannot listen on it
+ */
 export async function startServer({
   address,
   tls,

@@ -205,7 +205,7 @@ export class Stream implements CallStream, Receiver {
     this.finish();
   }
 
-  /** Called when both sides have finished, or one has reset the stream. */
+  /** Closes the stream when both sides have finished, or one has reset the stream. */
   close(): void {
     if (this.closed) return;
     this.closed = true;
@@ -215,8 +215,8 @@ export class Stream implements CallStream, Receiver {
   }
 
   /**
-   * Called when the response has been sent. If the client is still sending, the stream is reset
-   * (§8.1).
+   * Finishes the stream once the response has been sent. If the client is still sending, the stream
+   * is reset (§8.1).
    */
   private finish(): void {
     const { borrowed } = this;

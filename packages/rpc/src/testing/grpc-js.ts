@@ -33,7 +33,10 @@ export type GrpcJsClient<S> = Client & {
         : never;
 };
 
-/** @param address "host:port" or "unix:///path" */
+/**
+ * Creates a grpc-js client for a service, without TLS.
+ * @param address "host:port" or "unix:///path"
+ */
 export function grpcJsClient<S extends Service>(
   service: S,
   address: string,

@@ -31,7 +31,7 @@ export function switchToSpdy(socket: Duplex, protocol: string): void {
   );
 }
 
-/** The request headers for a SPDY upgrade. */
+/** Returns the request headers for a SPDY upgrade. */
 export const spdyUpgradeHeaders = (protocols: readonly string[]): Record<string, string> => ({
   Connection: "Upgrade",
   Upgrade: "SPDY/3.1",

@@ -33,7 +33,10 @@ export class HeaderDecoder {
     this.inflate.on("error", (error) => (this.failed = error));
   }
 
-  /** @throws Error when the block is malformed. */
+  /**
+   * Decompresses and parses a header block.
+   * @throws Error when the block is malformed.
+   */
   async decode(block: Buffer): Promise<Map<string, string>> {
     if (this.failed) throw this.failed;
     this.chunks = [];

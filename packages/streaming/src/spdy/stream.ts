@@ -64,7 +64,7 @@ export class SpdyStream {
     if (this.endBuffered) listener();
   }
 
-  /** Called by the connection when data arrives for this stream. */
+  /** Handles data that the connection has received for this stream. */
   receive(data: Buffer): void {
     if (this.dataListener) return this.dataListener(data);
     // The data is copied, because a view would keep the socket's whole chunk in memory.
@@ -75,7 +75,7 @@ export class SpdyStream {
     if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.hold(this);
   }
 
-  /** Called by the connection when the peer has ended this stream. */
+  /** Handles the end of this stream, which the connection has received from the peer. */
   receiveEnd(): void {
     if (this.endListener && !this.endBuffered) this.endListener();
     this.endBuffered = true;

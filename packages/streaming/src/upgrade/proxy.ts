@@ -72,7 +72,7 @@ const toHeaderPairs = (rawHeaders: readonly string[]): [string, string][] =>
     rawHeaders.filter((_, at) => at % 2 === 1),
   );
 
-/** The status line and headers of a response, unchanged. */
+/** Returns the status line and headers of a response, unchanged. */
 function rawHead({ statusCode, statusMessage, rawHeaders }: Head): string {
   const lines = [
     `HTTP/1.1 ${statusCode} ${statusMessage}`,

@@ -29,6 +29,7 @@ export interface Channels {
 }
 
 /**
+ * Creates a WebSocket server for the channel protocols.
  * @returns a function that accepts WebSockets of the first protocol in the list that the client
  *   offers too.
  */

@@ -65,7 +65,7 @@ export class FakeClock implements Clock {
     this.currentMs = end;
   }
 
-  /** Like `advance`, but flushes microtasks after each timer. */
+  /** Works like `advance`, but flushes microtasks after each timer. */
   async advanceAsync(deltaMs: number): Promise<void> {
     const end = this.currentMs + deltaMs;
     await flushMicrotasks();

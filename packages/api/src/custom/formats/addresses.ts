@@ -2,8 +2,8 @@ import { parseCidr, parseIp } from "@flotilla/base";
 import { withoutZeros } from "../../validation/ip.ts";
 
 /**
- * Whether a text is an IPv4 address. Addresses with leading zeros are accepted, as in all of
- * Kubernetes before 1.36. `::ffff:10.0.0.1` counts as IPv4, too.
+ * Returns whether a text is an IPv4 address. Addresses with leading zeros are accepted, as in all
+ * of Kubernetes before 1.36. `::ffff:10.0.0.1` counts as IPv4, too.
  */
 export const isIpv4 = (text: string): boolean =>
   text.includes(".") && parseIp(withoutZeros(text)) !== undefined;
@@ -22,8 +22,8 @@ const MAC =
 /** The digits of MAC-48, EUI-64 and InfiniBand addresses. */
 const MAC_DIGITS = [12, 16, 40];
 /**
- * Whether a text is a MAC address. Digits can be written in pairs, in groups of four, or without
- * separators.
+ * Returns whether a text is a MAC address. Digits can be written in pairs, in groups of four, or
+ * without separators.
  */
 export const isMac = (text: string): boolean =>
   MAC.test(text) && MAC_DIGITS.includes(text.replace(/[:.-]/g, "").length);
@@ -58,7 +58,7 @@ const EMAIL = new RegExp(
   `^(?:${ADDRESS}|${NAME}<${ADDRESS}>|(?![ \\t]*:)${NAME}:${ADDRESS}[ \\t]*;)${COMMENTS}$`,
 );
 /**
- * Whether the text is an RFC 5322 address, also with a name or as a group of one:
+ * Returns whether the text is an RFC 5322 address, also with a name or as a group of one:
  * `Ada <ada@example.com>`, `all: ada@example.com;`.
  */
 export function isEmail(text: string): boolean {

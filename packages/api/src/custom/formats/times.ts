@@ -12,7 +12,7 @@ export function isDate(text: string): boolean {
 
 const TIME_OF_DAY = /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/u;
 
-/** A date and a time with its zone (RFC 3339). */
+/** Returns whether a text is a date and a time with its zone (RFC 3339). */
 export function isDateTime(text: string): boolean {
   const [date = "", time = ""] = text.toLowerCase().split("t");
   return isDate(date) && TIME_OF_DAY.test(time);

@@ -5,7 +5,8 @@ import type { RoleBinding } from "./types.ts";
 type Binding = KubeObject & Pick<RoleBinding, "subjects">;
 
 /**
- * The columns with the users, groups and service accounts of a binding, which appear with -o wide.
+ * Returns the columns with the users, groups and service accounts of a binding, which appear with
+ * -o wide.
  */
 export const subjectColumns = <T extends Binding>(): TableColumn<T>[] => [
   wideColumn("Users", (binding: T) => names(binding, "User")),

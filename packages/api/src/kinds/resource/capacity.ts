@@ -32,7 +32,10 @@ function roundedInteger(text: string): bigint {
   return nanos / NANOS + BigInt(Math.sign(Number(nanos % NANOS)));
 }
 
-/** @param total the device's total capacity */
+/**
+ * Validates the policy that says which amounts of a device's capacity may be requested.
+ * @param total the device's total capacity
+ */
 export function validateRequestPolicy(
   policy: Policy,
   total: string,

@@ -24,7 +24,10 @@ const MAX_BINDING_CONDITIONS = 4;
 const SEMVER =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
 
-/** @param choosesNodes whether node selection is per device instead of per slice */
+/**
+ * Adds an error for each invalid field of a device in a ResourceSlice.
+ * @param choosesNodes whether node selection is per device instead of per slice
+ */
 export function validateDevice(
   device: Device,
   choosesNodes: boolean,

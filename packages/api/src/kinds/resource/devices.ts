@@ -75,7 +75,10 @@ export function validateDeviceClaim(
   });
 }
 
-/** @param names what `requestNames` returns */
+/**
+ * Validates a list of references to a claim's device requests.
+ * @param names what `requestNames` returns
+ */
 export function validateReferences(
   list: readonly string[] | undefined,
   names: ReadonlySet<string>,

@@ -28,8 +28,8 @@ const UNUSED = [
 type Metadata = NonNullable<ResourceClaimTemplate["spec"]>["metadata"];
 const ZERO_VALUES: readonly unknown[] = [null, "", 0];
 /**
- * Whether the client has set a metadata field. A grace period of 0 and an empty list count as set.
- * For the other fields, zero and the empty string mean unset.
+ * Returns whether the client has set a metadata field. A grace period of 0 and an empty list count
+ * as set. For the other fields, zero and the empty string mean unset.
  */
 const isSet = (metadata: Metadata, name: (typeof UNUSED)[number]): boolean =>
   isSent(metadata, name) &&

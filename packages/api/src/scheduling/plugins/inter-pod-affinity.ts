@@ -20,7 +20,7 @@ type ApiTerm = NonNullable<
 interface Term {
   key: string;
   selector: LabelMatcher;
-  /** Whether the pod matches the selector and is in one of the term's namespaces. */
+  /** Returns whether the pod matches the selector and is in one of the term's namespaces. */
   matches(pod: Pod, listers: Listers): boolean;
 }
 

@@ -20,7 +20,7 @@ export const nodePorts: Plugin = {
   },
 };
 
-/** Whether two host ports conflict. The address 0.0.0.0 conflicts with every other. */
+/** Returns whether two host ports conflict. The address 0.0.0.0 conflicts with every other. */
 function conflict(a: HostPort, b: HostPort): boolean {
   return (
     a.port === b.port &&

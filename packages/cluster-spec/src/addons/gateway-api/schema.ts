@@ -51,7 +51,7 @@ export const list = (items: Schema, maxItems: number, more: Schema = {}): Schema
   "x-kubernetes-list-type": "atomic",
   ...more,
 });
-/** A list of type map, so that server-side apply merges its items by key. */
+/** Returns the schema of a list of type map, so that server-side apply merges its items by key. */
 export const keyed = (key: string, items: Schema, maxItems: number, more: Schema = {}): Schema =>
   list(items, maxItems, {
     "x-kubernetes-list-type": "map",

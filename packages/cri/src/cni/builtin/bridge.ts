@@ -27,8 +27,8 @@ const KNOWN = [
 const KNOWN_IPAM = ["type", "dataDir", "subnet", "ranges", "routes"];
 
 /**
- * Whether the built-in plugin supports the whole configuration: one range per IP family, no NAT and
- * no VLANs.
+ * Returns whether the built-in plugin supports the whole configuration: one range per IP family, no
+ * NAT and no VLANs.
  */
 export function bridgeSupports(conf: PluginConf): boolean {
   const ipam = (conf["ipam"] ?? {}) as {
@@ -63,8 +63,8 @@ export function bridgeSupports(conf: PluginConf): boolean {
 }
 
 /**
- * Equivalent of containernetworking's `bridge` plugin: connects the pod to a bridge on the node
- * with a veth pair.
+ * Connects the pod to a bridge on the node with a veth pair, like containernetworking's `bridge`
+ * plugin.
  */
 export const bridgePlugin: PluginRunner = async (command, conf, attachment) => {
   if (command === "DEL") {

@@ -23,7 +23,7 @@ export const portmapSupports = (conf: PluginConf): boolean =>
   Object.keys(conf).every((key) => KNOWN.includes(key));
 
 /**
- * The `portmap` plugin, which forwards host ports to the pod. A pod without host ports doesn't need
+ * Forwards host ports to the pod, like the `portmap` plugin. A pod without host ports doesn't need
  * iptables.
  */
 export const portmapPlugin: PluginRunner = async (command, conf, attachment) => {

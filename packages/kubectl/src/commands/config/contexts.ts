@@ -157,7 +157,7 @@ export const renameContext = command({
   },
 });
 
-/** Commands such as `config get-clusters`. */
+/** Defines `config get-clusters` or `config get-users`. */
 const namesCommand = (list: "clusters" | "users") =>
   command({
     name: `get-${list}`,
@@ -173,7 +173,7 @@ const namesCommand = (list: "clusters" | "users") =>
     },
   });
 
-/** Commands such as `config delete-cluster`. */
+/** Defines `config delete-cluster`, `config delete-context` or `config delete-user`. */
 const deleteCommand = (what: "cluster" | "context" | "user") =>
   command({
     name: `delete-${what}`,

@@ -25,7 +25,10 @@ export const createReporter = (call: NodeCall) => {
   return resultPrinter({ ...call, flags: { ...flags, "dry-run": call.flags["dry-run"] } });
 };
 
-/** @throws CommandError unless nodes are given either by name or by selector */
+/**
+ * Fetches the nodes that the arguments or --selector name.
+ * @throws CommandError unless nodes are given either by name or by selector
+ */
 export async function resolveNodes(
   call: NodeCall,
   usage: string,

@@ -116,7 +116,7 @@ async function check(
   }
 }
 
-/** Whether the second taint, whose effect is optional, matches the first. */
+/** Returns whether the second taint, whose effect is optional, matches the first. */
 const matches = (taint: Taint, { key, effect }: Taint): boolean =>
   taint.key === key && (effect === "" || taint.effect === effect);
 

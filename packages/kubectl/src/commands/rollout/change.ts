@@ -82,7 +82,10 @@ export const changeCommand = ({
   },
 });
 
-/** Names the object in errors about it. */
+/**
+ * Returns the patch that `make` builds for an object, and names the object in the error if it
+ * fails.
+ */
 function patchFor(
   { kind, name, object }: ResourceInfo,
   make: (object: KubeObject) => object | undefined,

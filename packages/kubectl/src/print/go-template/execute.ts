@@ -48,7 +48,10 @@ class TemplateError extends Error {
   override name = "TemplateError";
 }
 
-/** @param strict whether a missing key is an error */
+/**
+ * Runs a template on `root`. If it fails, the result has the output so far and the error message.
+ * @param strict whether a missing key is an error
+ */
 export function executeGoTemplate(template: Template, root: unknown, strict: boolean): Printed {
   const run = new Run(template, strict);
   try {
@@ -81,7 +84,10 @@ class Run {
     this.strict = strict;
   }
 
-  /** @returns "break" or "continue" to propagate to the enclosing loop */
+  /**
+   * Executes the nodes in order, until one of them breaks or continues a loop.
+   * @returns "break" or "continue" to propagate to the enclosing loop
+   */
   nodes(
     nodes: readonly Node[],
     dot: Value,

@@ -16,9 +16,9 @@ export interface Argument {
 
 /** Creates the errors of a function call. */
 export interface CallErrors {
-  /** An invalid argument. */
+  /** Returns the error for an invalid argument. */
   error(message: string): Error;
-  /** A failure of the function itself. */
+  /** Returns the error for a failure of the function itself. */
   failed(message: string): Error;
 }
 
@@ -71,7 +71,10 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
 
 export const isFunction = (name: string): boolean => Object.hasOwn(FUNCTIONS, name);
 
-/** @param last the result of the command before it, which becomes the last argument */
+/**
+ * Calls a template function after checking its arguments.
+ * @param last the result of the command before it, which becomes the last argument
+ */
 export function callFunction(
   name: string,
   given: readonly Argument[],
@@ -226,7 +229,7 @@ function comparableKind(value: unknown): string | undefined {
 
 const isInteger = (kind: string | undefined): boolean => kind === "int" || kind === "uint8";
 
-/** Whether the first value is equal to one of the others. */
+/** Returns whether the first value is equal to one of the others. */
 function equal(value: unknown, ...others: unknown[]): boolean {
   if (others.length === 0) throw new FunctionError("missing argument for comparison");
   const kind = comparableKind(value);
@@ -277,7 +280,7 @@ function less(value: unknown, other: unknown): boolean {
   return (plain(value) as number) < (plain(other) as number);
 }
 
-/** Whether a path of keys and indexes exists. */
+/** Returns whether a path of keys and indexes exists. */
 function exists(value: unknown, ...path: unknown[]): boolean {
   let found = value;
   for (const key of path) {

@@ -22,6 +22,7 @@ const MUTABLE = [
 const MUTABLE_LAST = ["persistentVolumeClaimRetentionPolicy", "minReadySeconds"] as const;
 
 /**
+ * Adds an error for each invalid field in the spec of a StatefulSet.
  * @param isNew claims and the name of the Service are checked for new sets only, because earlier
  *   versions accepted other values
  */

@@ -144,8 +144,8 @@ function withAnnotations<M extends { annotations?: Record<string, string> }>(
 /** Reads the annotations as fields of version v2. */
 function readAnnotations(annotations: Record<string, string> = {}) {
   /**
-   * An annotation is ignored if it holds no JSON, or JSON that doesn't fit its field in the spec or
-   * the status.
+   * Reads and converts an annotation. It is ignored if it holds no JSON, or JSON that doesn't fit
+   * its field in the spec or the status.
    */
   const read = <T>(
     part: "Spec" | "Status",

@@ -28,6 +28,7 @@ const MISSING_TARGET = {
 };
 
 /**
+ * Adds an error for each invalid field in the spec of a HorizontalPodAutoscaler.
  * @param old the stored object, if this is an update. It may have a target that only earlier
  *   versions accepted.
  */

@@ -96,8 +96,8 @@ export class Schedule {
 }
 
 /**
- * Whether the day of the month or the day of the week matches. If one of them is a star, both must
- * match.
+ * Returns whether the day of the month or the day of the week matches. If one of them is a star,
+ * both must match.
  */
 function dayMatches(rule: CronSchedule, { day, weekday }: LocalTime): boolean {
   const ofMonth = rule.daysOfMonth.has(day);

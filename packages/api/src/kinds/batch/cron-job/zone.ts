@@ -18,7 +18,10 @@ export const FACTORY_ZONE = "Factory";
 export class Zone {
   private readonly format: Intl.DateTimeFormat;
 
-  /** @throws RangeError if the time zone database doesn't have this name */
+  /**
+   * Looks up a time zone by its IANA name.
+   * @throws RangeError if the time zone database doesn't have this name
+   */
   constructor(name: string) {
     const timeZone = name === FACTORY_ZONE ? "UTC" : name;
     const numeric = "numeric";

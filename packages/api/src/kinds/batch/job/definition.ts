@@ -79,9 +79,9 @@ function generateSelector(job: Job): void {
 }
 
 /**
- * Whether a Job and its template have the same labels, and all of them are generated. By default, a
- * job has the labels of its template. If that had none, its generated labels come too late for a
- * new job.
+ * Returns whether a Job and its template have the same labels, and all of them are generated. By
+ * default, a job has the labels of its template. If that had none, its generated labels come too
+ * late for a new job.
  */
 function hasOnlyGeneratedLabels({ metadata, spec }: Job): boolean {
   const labels = spec?.template?.metadata?.labels ?? {};

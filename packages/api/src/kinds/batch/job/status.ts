@@ -26,7 +26,7 @@ interface Transition {
   spec: NonNullable<Job["spec"]>;
   status: Status;
   now: Conditions;
-  /** Whether one of these fields or conditions differs from the stored object. */
+  /** Returns whether one of these fields or conditions differs from the stored object. */
   changed(...names: (keyof Status | keyof Conditions)[]): boolean;
 }
 

@@ -300,7 +300,11 @@ const restoreResources = (containers: Container[], before: Container[]): Contain
       : container,
   );
 
-/** @param job the Job or CronJob that contains the spec */
+/**
+ * Returns the warnings about a Job spec and its pod template. An update that keeps the generation
+ * has none.
+ * @param job the Job or CronJob that contains the spec
+ */
 export function jobSpecWarnings(
   job: KubeObject,
   old: KubeObject | undefined,

@@ -183,8 +183,8 @@ function withTimestamps(
 }
 
 /**
- * What a signer sends about an existing approval or denial is ignored, since older clients drop
- * fields that they don't know.
+ * Keeps the stored approval or denial. What a signer sends about an existing approval or denial is
+ * ignored, since older clients drop fields that they don't know.
  */
 function keepDecisions(
   { status }: CertificateSigningRequest,

@@ -18,8 +18,8 @@ export interface Toleration {
 }
 
 /**
- * Whether a toleration matches a taint. A toleration without effect tolerates every effect, and one
- * with operator Exists and no key tolerates every key.
+ * Returns whether a toleration matches a taint. A toleration without effect tolerates every effect,
+ * and one with operator Exists and no key tolerates every key.
  */
 export function toleratesTaint(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;

@@ -33,7 +33,10 @@ export function validateModes(modes: readonly string[], field: string, errors: F
   }
 }
 
-/** @param old the stored claim, in an update */
+/**
+ * Adds an error for each invalid field in the spec of a PersistentVolumeClaim.
+ * @param old the stored claim, in an update
+ */
 export function validateClaim(
   { spec }: PersistentVolumeClaim,
   errors: FieldErrors,
@@ -45,7 +48,10 @@ export function validateClaim(
   validateClaimSpec(spec ?? {}, "spec", errors, hadGroup);
 }
 
-/** @param allowsAnyGroup whether the API groups of the data sources may have any form */
+/**
+ * Validates a claim's spec at the path `field`, such as its access modes, size and data sources.
+ * @param allowsAnyGroup whether the API groups of the data sources may have any form
+ */
 export function validateClaimSpec(
   spec: ClaimSpec,
   field: string,

@@ -12,7 +12,10 @@ export function claimWarnings({ metadata, spec }: PersistentVolumeClaim): string
   ];
 }
 
-/** @param field path of the spec, which may be in a pod's volume */
+/**
+ * Returns warnings about storage requests and limits that aren't an integer number of bytes.
+ * @param field path of the spec, which may be in a pod's volume
+ */
 export const claimSpecWarnings = (
   spec: PersistentVolumeClaim["spec"] | undefined,
   field: string,

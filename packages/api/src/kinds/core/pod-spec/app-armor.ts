@@ -21,7 +21,8 @@ function parseProfile(value: string): Profile | undefined {
 }
 
 /**
- * Whether a container's profile is set only by annotation, which calls for a deprecation warning.
+ * Returns whether a container's profile is set only by annotation, which calls for a deprecation
+ * warning.
  */
 function isOutdated(value: string, container: Container, spec: PodSpec): boolean {
   if (container.securityContext?.appArmorProfile) return false;

@@ -65,8 +65,8 @@ const restartsAll = ({ restartPolicyRules = [] }: Container): boolean =>
   restartPolicyRules.some(({ action }) => action === "RestartAllContainers");
 
 /**
- * Whether the container is restarted after this exit code, by its own rules and policy or by the
- * pod's.
+ * Returns whether the container is restarted after this exit code, by its own rules and policy or
+ * by the pod's.
  */
 function restartsAfter(
   spec: PodSpec,

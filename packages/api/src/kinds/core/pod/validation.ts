@@ -156,8 +156,8 @@ function validateDeadline(
 }
 
 /**
- * The new spec with the old values in all mutable fields. If it differs from the old spec, an
- * immutable field was changed.
+ * Returns the new spec with the old values in all mutable fields. If it differs from the old spec,
+ * an immutable field was changed.
  */
 function maskMutable(spec: PodSpec, before: PodSpec): PodSpec {
   const masked = Object.assign(copyAsSent(spec), {

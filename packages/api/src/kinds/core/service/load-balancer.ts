@@ -24,8 +24,8 @@ const EXCLUDED_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
 const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
 
 /**
- * Whether load balancers send traffic to a node. Nodes that aren't ready are included, as in
- * upstream's service controller, because health checks determine which nodes are serving.
+ * Returns whether load balancers send traffic to a node. Nodes that aren't ready are included, as
+ * in upstream's service controller, because health checks determine which nodes are serving.
  */
 export const isExternallyAccessible = ({ metadata, spec }: Node): boolean =>
   metadata.labels?.[EXCLUDED_LABEL] === undefined &&

@@ -6,23 +6,23 @@ import type { Service } from "../types.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
-/** Whether a Service is headless, which means that it has endpoints but no cluster IP. */
+/** Returns whether a Service is headless, which means that it has endpoints but no cluster IP. */
 export const isHeadless = ({ clusterIP, clusterIPs }: Spec): boolean =>
   clusterIPs === undefined
     ? clusterIP === "None"
     : clusterIPs.length === 1 && clusterIPs[0] === "None";
 
 /**
- * Whether Services of this type have a cluster IP (or "None"). Includes unknown types, which
- * validation rejects.
+ * Returns whether Services of this type have a cluster IP (or "None"). Includes unknown types,
+ * which validation rejects.
  */
 export const needsClusterIp = ({ type }: Spec): boolean => type !== "ExternalName";
 
-/** Whether the Service needs an internalTrafficPolicy. */
+/** Returns whether the Service needs an internalTrafficPolicy. */
 export const needsInternalTrafficPolicy = ({ type }: Spec): boolean =>
   type === "ClusterIP" || type === "NodePort" || type === "LoadBalancer";
 
-/** Whether each of the Service's ports is allocated a node port. */
+/** Returns whether each of the Service's ports is allocated a node port. */
 export const needsNodePorts = ({ type, allocateLoadBalancerNodePorts }: Spec): boolean =>
   type === "NodePort" || (type === "LoadBalancer" && allocateLoadBalancerNodePorts !== false);
 

@@ -50,7 +50,7 @@ export function keepAllocated(spec: Spec, before: Spec): void {
 }
 
 /**
- * Whether an update may remove one of a Service's IP families. A headless Service without a
+ * Returns whether an update may remove one of a Service's IP families. A headless Service without a
  * selector has both families in any cluster. With its first selector, it gets the cluster's
  * families.
  */

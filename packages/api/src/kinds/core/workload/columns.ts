@@ -10,7 +10,7 @@ export const containerImages = (spec: PodSpec | undefined): string =>
 
 type Workload = KubeObject & { spec?: { selector?: LabelSelector; template?: PodTemplateSpec } };
 
-/** The columns Containers, Images and Selector, which every workload has with -o wide. */
+/** Returns the columns Containers, Images and Selector, which every workload has with -o wide. */
 export const templateColumns = <T extends Workload>(): TableColumn<T>[] => [
   wideColumn("Containers", (obj) => containerNames(obj.spec?.template?.spec)),
   wideColumn("Images", (obj) => containerImages(obj.spec?.template?.spec)),

@@ -212,7 +212,7 @@ function urlProblem(url: string): string | undefined {
   return /^[^*]*(\/\*)?$/.test(url) ? undefined : "wildcard can only do suffix matching";
 }
 
-/** The inverse of KINDS: each field is named after its kind. */
+/** Returns the kind of subject after which a field is named. This is the inverse of KINDS. */
 const toKindName = (member: string): string => member.charAt(0).toUpperCase() + member.slice(1);
 
 function validateVerbs(verbs: readonly string[] = [], field: string, errors: FieldErrors): void {

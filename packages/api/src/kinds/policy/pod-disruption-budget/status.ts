@@ -10,8 +10,8 @@ type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
 type Reason = { reason: "SufficientPods" | "InsufficientPods" | "SyncFailed"; message: string };
 
 /**
- * The status with its condition DisruptionAllowed set to match status.disruptionsAllowed. Evictions
- * and the controller both call it.
+ * Returns the status with its DisruptionAllowed condition set to match status.disruptionsAllowed.
+ * Evictions and the controller both call it.
  */
 export function withDisruptionAllowed(
   status: BudgetStatus,

@@ -21,7 +21,11 @@ const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const TOLERATIONS = "scheduler.alpha.kubernetes.io/tolerations";
 const LOCALHOST = "localhost/";
 
-/** @param fieldPath path of the annotations */
+/**
+ * Validates the annotations that have a meaning for pods, such as those for mirror pods,
+ * tolerations and the deletion cost.
+ * @param fieldPath path of the annotations
+ */
 export function validatePodAnnotations(
   annotations: Annotations,
   fieldPath: string,
@@ -69,8 +73,8 @@ export function validatePodAnnotations(
 }
 
 /**
- * Whether a text is a valid pod deletion cost: a 32-bit integer that doesn't begin with a plus sign
- * or a leading zero.
+ * Returns whether a text is a valid pod deletion cost: a 32-bit integer that doesn't begin with a
+ * plus sign or a leading zero.
  */
 const isDeletionCost = (text: string): boolean =>
   /^(0|-\d+|[1-9]\d*)$/.test(text) && Number(text) >= -(2 ** 31) && Number(text) < 2 ** 31;

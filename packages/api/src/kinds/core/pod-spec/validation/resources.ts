@@ -64,7 +64,9 @@ export function validateRequirements(
 const HUGE_PAGES = "hugepages-";
 const isHugePages = (name: string): boolean => name.startsWith(HUGE_PAGES);
 
-/** Whether an amount is a multiple of the page size in the name, such as "hugepages-2Mi". */
+/**
+ * Returns whether an amount is a multiple of the page size in the name, such as "hugepages-2Mi".
+ */
 function isPageMultiple(name: string, amount: string): boolean {
   try {
     const size = name.slice(HUGE_PAGES.length);
@@ -98,7 +100,7 @@ function compareWithLimit(
 }
 
 /**
- * Whether a container's limit may exceed its request. For huge pages and extended resources
+ * Returns whether a container's limit may exceed its request. For huge pages and extended resources
  * ("nvidia.com/gpu") both must be equal.
  */
 export const mayOvercommit = (name: string): boolean =>

@@ -10,7 +10,10 @@ export const SECCOMP_CONTAINER_PREFIX = "container.seccomp.security.alpha.kubern
 const LOCALHOST = "localhost/";
 const PROFILES = ["runtime/default", "docker/default", "unconfined"];
 
-/** @param fieldPath path of the annotations */
+/**
+ * Validates the seccomp profiles in the annotations for a pod and its containers.
+ * @param fieldPath path of the annotations
+ */
 export function validateSeccompAnnotations(
   annotations: Readonly<Record<string, string>>,
   fieldPath: string,

@@ -90,7 +90,11 @@ function initiator(name: string, field: string, errors: FieldErrors, inVolume: b
 /** Upstream's length limit for the volume name and the portal combined. */
 const MAX_PORTAL_NAME = 64;
 
-/** @param volume the name of the volume, which the error shows at `field` as `badValue` */
+/**
+ * Adds an error if an iSCSI volume has an initiator name, and its name and target portal together
+ * are too long.
+ * @param volume the name of the volume, which the error shows at `field` as `badValue`
+ */
 export function portalName(
   volume: string,
   { initiatorName, targetPortal = "" }: Source,

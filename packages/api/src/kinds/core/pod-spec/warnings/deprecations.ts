@@ -33,7 +33,10 @@ const VOLUMES = new Map([
   ["rbd", "deprecated in v1.28, non-functional in v1.31+"],
 ]);
 
-/** @param root path of the pod or template with a trailing dot, or "" */
+/**
+ * Returns warnings about the deprecated fields, node labels and annotations that a pod uses.
+ * @param root path of the pod or template with a trailing dot, or ""
+ */
 export function deprecations(
   spec: PodSpec,
   annotations: Readonly<Record<string, string>>,

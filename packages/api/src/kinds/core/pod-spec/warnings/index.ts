@@ -13,7 +13,11 @@ import { type ContainerWithPath, portWarnings } from "./ports.ts";
 
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
-/** @param field path of the template, such as `spec.template`; empty for a pod itself */
+/**
+ * Returns the warnings about a pod or pod template, such as for deprecated fields and duplicate
+ * entries.
+ * @param field path of the template, such as `spec.template`; empty for a pod itself
+ */
 export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: string): string[] {
   if (!spec) return [];
 
