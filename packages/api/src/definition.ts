@@ -87,8 +87,8 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
   /** Runs on create, and on update before validateUpdate. */
   validate?(obj: T, errors: FieldErrors): void;
   /**
-   * When a new object's metadata is validated: first (the default), after `validate`, or last.
-   * "last" means only if there are no other errors, and less strictly.
+   * The point at which a new object's metadata is validated: first (the default), after `validate`,
+   * or last. "last" means only if there are no other errors, and less strictly.
    */
   readonly checksMetadata?: "first" | "second" | "last";
   /** On update, errors about immutable fields come first, then errors about the new value. */

@@ -14,8 +14,8 @@ export const MAX_CALL_COST = 1_000_000;
 export interface Budget {
   left: number;
   /**
-   * What the evaluations have used so far of the work that costs leave out. `Evaluation` maintains
-   * these.
+   * The characters and the regex steps that the evaluations have used so far. This work isn't part
+   * of the cost. `Evaluation` maintains both fields.
    */
   workChars?: number;
   regex?: RegexBudget;
@@ -27,9 +27,10 @@ export interface Budget {
  * evaluation. The cost limit allows other calls 10,000,000.
  */
 const MAX_WORK_CHARS = 20_000_000;
-/** The same for all evaluations that share a budget. */
+/** The limit on such characters for all evaluations that share a budget. */
 const MAX_SHARED_WORK_CHARS = 50_000_000;
 
+/** The estimated CPU time of one unit of cost, and of one character of work. */
 const COST_MICROSECONDS = 0.5;
 const CHAR_MICROSECONDS = 0.01;
 

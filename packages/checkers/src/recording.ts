@@ -9,7 +9,7 @@ export class Recording {
   readonly operations: Operation<KvInput, KvOutput>[] = [];
   readonly streams: WatchStream[] = [];
   private readonly clock: Pick<Clock, "monotonic">;
-  /** When the recording began, on the monotonic clock. */
+  /** The time when the recording began, on the monotonic clock. */
   readonly fromMs: number;
 
   constructor(clock: Pick<Clock, "monotonic">) {

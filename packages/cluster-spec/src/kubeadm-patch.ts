@@ -70,7 +70,7 @@ const NODE_FIELDS = {
   "nodeRegistration.taints": setField("taints"),
 };
 
-/** For each kind but KubeletConfiguration, the paths of the supported fields. */
+/** The paths of the supported fields, for each kind but KubeletConfiguration. */
 const FIELDS: Record<string, Record<string, Setter>> = {
   ClusterConfiguration: {
     ...controlPlaneFields("apiServer", "kube-apiserver"),

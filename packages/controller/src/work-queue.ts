@@ -56,8 +56,8 @@ export class WorkQueue {
   private readonly slowed: QueueOptions["slowed"];
   private readonly metrics: QueueOptions["metrics"];
   /**
-   * When each waiting key was added, including dirty and throttled keys. It is only filled if there
-   * are metrics.
+   * The time when each waiting key was added, including dirty and throttled keys. It is only filled
+   * if there are metrics.
    */
   private readonly addedAtMs = new Map<string, number>();
   private readonly queued = new Set<string>();

@@ -16,7 +16,7 @@ export interface Evidence {
   name: string;
   /** The message, as the component wrote it. */
   text: string;
-  /** When it was written, in Unix milliseconds. */
+  /** The time when the message was written, in Unix milliseconds. */
   atMs?: number;
 }
 

@@ -197,7 +197,7 @@ export interface ResourceBinding extends KubeObject {
     /** The scheduler's decision. */
     clusters?: TargetCluster[];
     gracefulEvictionTasks?: EvictionTask[];
-    /** When rescheduling was last requested. */
+    /** The time when rescheduling was last requested. */
     rescheduleTriggeredAt?: string;
   };
   status?: {

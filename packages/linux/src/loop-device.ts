@@ -18,13 +18,13 @@ import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { ioctl, splitDeviceNumber } from "./syscalls.ts";
 
 /**
- * From linux/fs.h. With this flag, the file system stops without writing either data or its
- * journal.
+ * The shutdown ioctl, from linux/fs.h. With this flag, the file system stops without writing either
+ * data or its journal.
  */
 const FS_IOC_SHUTDOWN = 0x8004587d;
 const SHUTDOWN_NOLOGFLUSH = 2;
 
-/** From linux/loop.h. */
+/** The constants for loop devices, from linux/loop.h. */
 const LOOP_SET_FD = 0x4c00;
 const LOOP_SET_STATUS64 = 0x4c04;
 const LOOP_GET_STATUS64 = 0x4c05;

@@ -22,7 +22,10 @@ import type { DeviceRule } from "./device-cgroup.ts";
 import { attachFile, FIRST_NODE_LOOP_DEVICE, SHORT_LOOP_NAMES } from "./loop-device.ts";
 import { createMemoryFile, ioctl, mknod, splitDeviceNumber } from "./syscalls.ts";
 
-/** From linux/loop.h, and the kernel's Documentation/admin-guide/devices.txt. */
+/**
+ * The constants for loop devices, from linux/loop.h, and the kernel's
+ * Documentation/admin-guide/devices.txt.
+ */
 const LOOP_CLR_FD = 0x4c01;
 const LOOP_CTL_ADD = 0x4c80;
 const LOOP_CTL_REMOVE = 0x4c81;

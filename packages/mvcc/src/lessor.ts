@@ -7,8 +7,8 @@ export interface Lease {
   readonly ttlSeconds: number;
   readonly keys: Set<Bytes>;
   /**
-   * When the lease expires on the leader, in the caller's monotonic milliseconds. It is Infinity on
-   * other members.
+   * The time when the lease expires on the leader, in the caller's monotonic milliseconds. It is
+   * Infinity on other members.
    */
   expiresMs: number;
   /** Whether the leader has proposed to revoke the lease because it had expired. */

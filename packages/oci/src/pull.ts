@@ -97,6 +97,7 @@ export async function pullImage(
   }
 }
 
+/** Saves an image that is already complete in the store under the requested name. */
 function adopt(store: ImageStore, before: StoredImage, image: string): StoredImage {
   const adopted = { ...before, name: canonicalName(image) };
   store.save(adopted);
@@ -246,6 +247,7 @@ export async function unpackChecked(file: string, diffId: string, dir: string): 
   return unpacked;
 }
 
+/** Follows image indexes, starting with the text `first`, to the manifest for the platform. */
 async function manifestFor(
   clock: Clock,
   repository: Repository,

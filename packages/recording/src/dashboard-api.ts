@@ -86,7 +86,7 @@ export interface TraceStep {
 
 /** A line of a log. */
 export interface LogLine {
-  /** When it was written, in Unix milliseconds. */
+  /** The time when the log line was written, in Unix milliseconds. */
   at: number;
   text: string;
 }

@@ -9,7 +9,7 @@ export interface MemberRecord extends RaftRecord {
 
 /** The campaigns from the first one until a member wins, or until they stop. */
 export interface Election {
-  /** When the first and the last campaign began, in Unix milliseconds. */
+  /** The times when the first and the last campaign began, in Unix milliseconds. */
   at: number;
   lastCampaignAt: number;
   voters: readonly string[];
@@ -71,7 +71,7 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
   );
 
   const elections: Election[] = [];
-  /** When the last election was won, or a member withdrew from it. */
+  /** The time when the last election was won, or a member withdrew from it. */
   let endedAt: number | undefined;
   for (const record of [...voters.keys(), ...wins, ...withdrawals].sort(
     (a, b) => a.atMs - b.atMs,

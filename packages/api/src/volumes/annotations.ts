@@ -7,8 +7,9 @@ export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 /** The provisioner that created a volume and must delete it. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 /**
- * On a hostPath volume of Flotilla's local-path provisioner: its directory holds a file system of
- * this type and of the volume's size.
+ * The annotation on a hostPath volume of Flotilla's local-path provisioner whose directory holds a
+ * file system of its own. The value is the type of the file system, which has the size of the
+ * volume.
  */
 export const LOCAL_PATH_FS_TYPE = "flotilla.dev/fs-type";
 /**

@@ -6,7 +6,7 @@ export interface Operation<I, O> {
   /** Identifies the client in messages. */
   readonly client: number | string;
   readonly call: number;
-  /** When the response arrived, or Infinity after a timeout or a broken connection. */
+  /** The time when the response arrived, or Infinity after a timeout or a broken connection. */
   readonly return: number;
   readonly input: I;
   /**

@@ -39,7 +39,7 @@ export interface WorkloadVerdict extends CheckResult {
   readonly writes: Record<Outcome, number>;
   /** The longest time for which clients tried to write and no write was acknowledged (RTO). */
   readonly downtimeMs: number;
-  /** When that was. Missing if there was no write. */
+  /** The period of the longest outage. It is missing if there was no write. */
   readonly outage?: Period;
   /**
    * The period between the acknowledgments of the first and the last lost write (RPO). It is

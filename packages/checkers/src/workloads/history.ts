@@ -80,7 +80,7 @@ export interface Anomaly {
   readonly summary: string;
   /** The operations that show it. */
   readonly operations: History;
-  /** When it happened. Missing if the history doesn't tell. */
+  /** The period in which the anomaly happened. It is missing if the history doesn't tell. */
   readonly period?: Period;
 }
 

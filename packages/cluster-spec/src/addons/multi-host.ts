@@ -49,7 +49,7 @@ export const proxierBinding = {
 };
 
 /**
- * The kubeconfig of components that need the API server before Services work. Its paths are
+ * Returns the kubeconfig of components that need the API server before Services work. Its paths are
  * relative to its own directory, into which the kubelet also projects the token and the CA
  * certificate.
  * @param name the name of the component's service account, and of the returned ConfigMap
@@ -116,8 +116,8 @@ export interface PodNetworkConfig {
 }
 
 /**
- * The DaemonSet that connects the pods of different hosts. Users delete it to install another
- * network addon.
+ * Returns the DaemonSet that connects the pods of different hosts. Users delete it to install
+ * another network addon.
  */
 export function podNetwork(
   { spec, image, installDirs }: PodNetworkConfig,

@@ -53,8 +53,8 @@ export const runtimeClass = (handler: string) => ({
 const PROXY_DIRECTORY = "/var/lib/kube-proxy";
 
 /**
- * The ConfigMap kube-proxy. As in kubeadm's, empty fields stand for defaults. Here those are the
- * DaemonSet's flags.
+ * Returns the ConfigMap kube-proxy. As in kubeadm's, empty fields stand for defaults. Here those
+ * are the DaemonSet's flags.
  */
 export const kubeProxyConfig = (spec: ClusterSpec): ConfigMap =>
   configMap("kube-proxy", NAMESPACE, {
@@ -242,7 +242,8 @@ export function dnsService(spec: ClusterSpec): Service {
 }
 
 /**
- * The DNS configuration, in the same ConfigMap as in clusters with CoreDNS. The text is kubeadm's.
+ * Returns the DNS configuration, in the same ConfigMap as in clusters with CoreDNS. The text is
+ * kubeadm's.
  */
 export const corefile = (): ConfigMap =>
   configMap("coredns", NAMESPACE, {

@@ -3,7 +3,7 @@ import { COMMAND_NAMES, type FaultSpec, getCommand, PARAMETERS } from "../spec.t
 
 const VALUES: Required<FaultParameters> = { oneWay: true, delayMs: 1234, lossPercent: 7 };
 
-/** For round-trip tests: each command with the fewest arguments, and with all of them. */
+/** Each command with the fewest arguments and with all of them, for round-trip tests. */
 export const EXAMPLE_FAULTS = COMMAND_NAMES.flatMap((action) =>
   [false, true].map((hasAll) => {
     const { targets, parameters } = getCommand(action);

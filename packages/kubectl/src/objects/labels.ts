@@ -1,4 +1,4 @@
-/** The flags shared by `kubectl label` and `kubectl annotate`. */
+/** The flags and the logic shared by `kubectl label` and `kubectl annotate`. */
 import { cloneJson, type KubeObject } from "@flotilla/api";
 import { createMergePatch } from "@flotilla/api/patch/merge-patch.ts";
 import type { Call } from "../command.ts";
@@ -57,6 +57,7 @@ export function checkMetadataFlags(
   }
 }
 
+/** Sets and removes labels or annotations on the selected objects, or prints them with --list. */
 export async function changeMetadata(
   call: MetadataCall,
   resources: readonly string[],

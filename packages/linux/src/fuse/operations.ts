@@ -19,7 +19,8 @@ export const ROOT_INODE = 1;
 export interface CachedAttributes {
   attributes: Attributes;
   /**
-   * For how long the kernel may use the attributes, and the name of an entry, without asking again.
+   * The time for which the kernel may use the attributes, and the name of an entry, without asking
+   * again.
    */
   cacheMs: number;
 }

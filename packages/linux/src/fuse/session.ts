@@ -14,8 +14,8 @@ const POLLIN = 1;
 /** A process can't exit while one of its threads waits. */
 const IDLE_POLL_MS = 1000;
 /**
- * For how long the main thread itself waits for further requests. That saves a thread switch each,
- * but holds up timers and sockets.
+ * The time for which the main thread itself waits for further requests. That saves a thread switch
+ * each, but holds up timers and sockets.
  */
 const TURN_MS = 50;
 

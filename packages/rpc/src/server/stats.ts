@@ -11,7 +11,7 @@ export class CallStats {
   /** How many calls have ended with each status code, indexed by code. */
   readonly handled: number[] = CODE_NAMES.map(() => 0);
 
-  /** If it is set, it is called at the start of each call, and its result at the end. */
+  /** An optional function that is called at the start of each call, and its result at the end. */
   startTimer: (() => () => void) | undefined;
 
   constructor(type: CallStats["type"]) {

@@ -135,7 +135,7 @@ function affinity(args: Args): Plugin["begin"] {
   };
 }
 
-/** Each cycle evaluates the terms of the running pods again, so they are parsed once. */
+/** The parsed terms by pod. They are cached because each cycle evaluates those of running pods. */
 const parsed = new WeakMap<Pod, Terms>();
 
 function getTerms(pod: Pod): Terms {
