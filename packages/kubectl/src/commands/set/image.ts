@@ -18,10 +18,10 @@ export const image = command({
   usage:
     "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N",
   examples: [
-    ["kubectl set image deployment/web nginx=nginx:1.29", "Another image for the container nginx"],
+    ["kubectl set image deployment/web nginx=nginx:1.29", "Set the image of the container nginx"],
     [
       "kubectl set image deployments,statefulsets --all '*=busybox:2'",
-      "The same image for all containers",
+      "Set the same image for all containers",
     ],
   ],
   flags: SET_FLAGS,

@@ -10,7 +10,12 @@ export const selector = command({
   name: "selector",
   summary: "Set the selector of a service",
   usage: "(-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]",
-  examples: [["kubectl set selector service web app=web,tier=front", "Pods with both labels"]],
+  examples: [
+    [
+      "kubectl set selector service web app=web,tier=front",
+      "Select the pods that have both labels",
+    ],
+  ],
   flags: {
     ...FLAGS,
     "resource-version": text("Only change the service if this is still its version."),

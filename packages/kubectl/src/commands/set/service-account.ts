@@ -12,7 +12,7 @@ export const serviceAccount = command({
   examples: [
     [
       "kubectl set serviceaccount deployment web robot",
-      "Pods of the deployment act as the account robot",
+      "Run the pods of the deployment as the service account robot",
     ],
   ],
   flags: FLAGS,

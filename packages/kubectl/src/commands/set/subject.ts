@@ -12,12 +12,17 @@ export const subject = command({
   summary: "Add users, groups or service accounts to a role binding",
   usage:
     "(-f FILENAME | TYPE NAME) [--user=username] [--group=groupname] [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]",
-  examples: [["kubectl set subject rolebinding readers --user=jane", "Jane may do the same"]],
+  examples: [
+    [
+      "kubectl set subject rolebinding readers --user=jane",
+      "Add the user jane to the role binding readers",
+    ],
+  ],
   flags: {
     ...SET_FLAGS,
-    group: repeated("A group. May be repeated."),
-    serviceaccount: repeated("A service account as namespace:name. May be repeated."),
-    user: repeated("A user. May be repeated."),
+    group: repeated("A group to add. May be repeated."),
+    serviceaccount: repeated("A service account to add, as namespace:name. May be repeated."),
+    user: repeated("A user to add. May be repeated."),
   },
   async run(call) {
     const { args, flags, namespace } = call;
