@@ -161,8 +161,8 @@ async function fetchImage(
 ): Promise<StoredImage> {
   const platform = getPlatform(config.arch);
 
-  const manifest = await manifestFor(clock, repository, text, platform);
-  const settings = parseImageConfig(await configText(clock, repository, manifest.config));
+  const manifest = await fetchPlatformManifest(clock, repository, text, platform);
+  const settings = parseImageConfig(await fetchConfigText(clock, repository, manifest.config));
   if (settings.architecture && settings.architecture !== platform.architecture) {
     throw new ImageError(
       "not-found",
@@ -248,7 +248,7 @@ export async function unpackChecked(file: string, diffId: string, dir: string): 
 }
 
 /** Follows image indexes, starting with the text `first`, to the manifest for the platform. */
-async function manifestFor(
+async function fetchPlatformManifest(
   clock: Clock,
   repository: Repository,
   first: string,
@@ -264,7 +264,7 @@ async function manifestFor(
   throw new ImageError("invalid", "the image's indexes are nested too deeply");
 }
 
-function configText(
+function fetchConfigText(
   clock: Clock,
   repository: Repository,
   { digest, size }: Descriptor,

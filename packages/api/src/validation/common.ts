@@ -103,8 +103,8 @@ export function validateLabelSelector(
       expression.key ?? "",
       qualifiedNameErrors(expression.key ?? ""),
     );
-    values.forEach((value, at_) => {
-      errors.invalidEach(`${at}.values[${at_}]`, value, labelValueErrors(value));
+    values.forEach((value, valueIndex) => {
+      errors.invalidEach(`${at}.values[${valueIndex}]`, value, labelValueErrors(value));
     });
   });
 }

@@ -92,9 +92,9 @@ export async function changeMetadata(
       if (current !== undefined && current !== value) taken.push([key, current]);
     }
     if (taken.length > 0 && !flags.overwrite) throw conflictError(taken);
-    if (flags.list) return list(call, found, targets.single, field);
+    if (flags.list) return printValues(call, found, targets.single, field);
 
-    const object = changed(found.object, field, pairs);
+    const object = withChanges(found.object, field, pairs);
     const added = Object.keys(pairs.set).filter((key) => before.get(key) !== pairs.set[key]).length;
     const removed = pairs.remove.filter((key) => before.get(key) !== undefined);
     if (field === "labels") {
@@ -116,7 +116,7 @@ export async function changeMetadata(
   });
 }
 
-function changed(object: KubeObject, field: MetadataField, { set, remove }: Pairs): KubeObject {
+function withChanges(object: KubeObject, field: MetadataField, { set, remove }: Pairs): KubeObject {
   const copy = cloneJson(object);
   const values: Record<string, string> = { ...copy.metadata[field], ...set };
   for (const key of remove) delete values[key];
@@ -124,7 +124,7 @@ function changed(object: KubeObject, field: MetadataField, { set, remove }: Pair
   return copy;
 }
 
-function list(
+function printValues(
   { print }: MetadataCall,
   { object, kind, name }: ResourceInfo,
   single: boolean,

@@ -109,14 +109,14 @@ function affinity(args: Args): Plugin["begin"] {
 
       // The first pod of a group with affinity to itself would never find a match, so it may run
       // anywhere.
-      const first =
+      const isFirstOfGroup =
         required.every(({ isEmpty }) => isEmpty) &&
         affinityTerms.every((t) => t.matches(pod, listers));
 
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
-        if (missing || (unmatched && !first)) {
+        if (missing || (unmatched && !isFirstOfGroup)) {
           return rejectUnresolvable("node(s) didn't match pod affinity rules");
         }
         if (avoided.sumAt(node) > 0) return reject("node(s) didn't match pod anti-affinity rules");
