@@ -41,8 +41,8 @@ interface Loop {
 const APPEND_COST = 12;
 
 const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
-  all: (loop) => quantified(loop, false),
-  exists: (loop) => quantified(loop, true),
+  all: (loop) => quantified(loop, "all"),
+  exists: (loop) => quantified(loop, "exists"),
   existsOne(loop) {
     let count = 0;
     each(loop, 1, (value) => {
@@ -90,7 +90,9 @@ function collected(loop: Loop): Value[] {
   return results;
 }
 
-function quantified({ iterations, bind, body, evaluation }: Loop, shortCircuit: boolean): Value {
+function quantified({ iterations, bind, body, evaluation }: Loop, macro: "all" | "exists"): Value {
+  // The first true result decides `exists`, and the first false one decides `all`.
+  const shortCircuit = macro === "exists";
   return logical(
     iterations,
     (iteration) => {

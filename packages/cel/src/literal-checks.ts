@@ -54,7 +54,7 @@ function checkFormat(compiler: Compiler, at: number, [receiver, list]: readonly 
       const type = compiler.types.get(node)!;
       const problem = isDyn(type)
         ? undefined
-        : typeProblem(verb, typeText(type).replace(/\(.*/, ""), true);
+        : typeProblem(verb, typeText(type).replace(/\(.*/, ""), { mayBeSpecial: true });
       if (problem) return report(node.at, problem);
     }
   } catch (error) {

@@ -297,8 +297,8 @@ class Parser {
       this.expect(")");
       return inner;
     }
-    if (this.accept("[")) return this.list(token.at, false);
-    if (this.accept("[?")) return this.list(token.at, true);
+    if (this.accept("[")) return this.list(token.at, { optionalFirst: false });
+    if (this.accept("[?")) return this.list(token.at, { optionalFirst: true });
     if (this.accept("{")) return this.map(token.at);
 
     const rooted = this.accept(".") !== undefined;
@@ -332,7 +332,7 @@ class Parser {
     return { kind: "test", at: open.at, operand: only.operand, field: only.field };
   }
 
-  private list(at: number, optionalFirst: boolean): Node {
+  private list(at: number, { optionalFirst }: { optionalFirst: boolean }): Node {
     const elements: { node: Node; optional: boolean }[] = [];
     let optional = optionalFirst;
     if (this.atEnd) this.unexpected(FIRST_ELEMENT);

@@ -17,7 +17,7 @@ const MAX_OBJECTS = 50;
 /** Explains one object, then the objects that cause its problems. */
 export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
-  session.follow(object, true);
+  session.follow(object, { withFacts: true });
   return session.found;
 }
 
@@ -25,7 +25,9 @@ export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanat
 export function explainCluster(snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
   for (const type of SUBJECTS) {
-    for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
+    for (const object of snapshot.all(type) ?? []) {
+      session.follow(object as KubeObject, { withFacts: false });
+    }
   }
   return session.found;
 }
@@ -42,7 +44,7 @@ class Session {
     this.snapshot = snapshot;
   }
 
-  follow(first: KubeObject, withFacts: boolean): void {
+  follow(first: KubeObject, { withFacts }: { withFacts: boolean }): void {
     const queue = [first];
     for (const object of queue) {
       if (this.seen.has(object)) continue;

@@ -115,6 +115,6 @@ type Attribute = NonNullable<Device["attributes"]>[string];
 
 function attributeValue({ int, bool, string, version }: Attribute): Value {
   if (int !== undefined) return BigInt(int);
-  if (version !== undefined) return semver(version, false);
+  if (version !== undefined) return semver(version);
   return bool ?? string ?? null;
 }

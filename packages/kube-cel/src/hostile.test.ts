@@ -87,7 +87,7 @@ test("any string in a policy compiles or gets an error message", () => {
       (text) => {
         const compiler = new PolicyCompiler(
           { object: builtinType("apps/v1.Deployment")!, params: DYN },
-          false,
+          { strict: false },
         );
         for (const compiled of [
           compiler.variable("x", text),

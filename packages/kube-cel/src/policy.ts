@@ -123,7 +123,7 @@ export class PolicyCompiler {
    * @param strict whether to check the types of results. The type checker only checks whether the
    *   expressions are valid
    */
-  constructor({ object, params }: AdmissionTypes, strict = true) {
+  constructor({ object, params }: AdmissionTypes, { strict = true } = {}) {
     this.names = {
       ...WEBHOOK_VARIABLES(object),
       namespaceObject: NAMESPACE,

@@ -38,12 +38,12 @@ const typeCache = new WeakMap<Structural, CelType | undefined>();
  *   metadata
  */
 export function toCelType(schema: Structural, resource = false): CelType | undefined {
-  if (resource) return makeType(schema, true);
-  if (!typeCache.has(schema)) typeCache.set(schema, makeType(schema, false));
+  if (resource) return makeType(schema, { resource: true });
+  if (!typeCache.has(schema)) typeCache.set(schema, makeType(schema, { resource: false }));
   return typeCache.get(schema);
 }
 
-function makeType(schema: Structural, resource: boolean): CelType | undefined {
+function makeType(schema: Structural, { resource }: { resource: boolean }): CelType | undefined {
   if (schema.intOrString) return atMost(DYN, textSizeMax(schema));
   const type = baseType(schema, resource);
   return schema.nullable && type?.kind === "simple" ? { ...type, nullable: true } : type;

@@ -43,7 +43,7 @@ export function typeCheck(
   for (const kind of listMatchedKinds(spec, kinds)) {
     for (const [fieldRef, compiled] of compileAll(
       spec,
-      new PolicyCompiler({ object: kind.type, params }, false),
+      new PolicyCompiler({ object: kind.type, params }, { strict: false }),
     )) {
       if (!("error" in compiled)) continue;
       const issues = compiled.error.replace(/^compilation failed: /, "");

@@ -81,7 +81,7 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   }
 
   const lists = Array.isArray(before) || Array.isArray(after);
-  const differences = new ChildDifferences(before === undefined);
+  const differences = new ChildDifferences({ isAdded: before === undefined });
   const children = (lists ? differInItems : differInMembers)(shape, before, after, differences);
   if (before === undefined) return { ...children, added: memberWith(children?.added) };
   if (after === undefined) return { ...children, removed: memberWith(children?.removed) };
@@ -105,7 +105,7 @@ function differInKind(shape: Shape, before: unknown, after: unknown): Difference
     shape,
     isObject(before) ? before : undefined,
     isObject(after) ? after : undefined,
-    new ChildDifferences(false),
+    new ChildDifferences({ isAdded: false }),
   );
   return before === null || after === null
     ? children
@@ -118,7 +118,7 @@ class ChildDifferences {
   private readonly isAdded: boolean;
 
   /** @param isAdded whether the value itself is new. Marking that later would copy all children */
-  constructor(isAdded: boolean) {
+  constructor({ isAdded }: { isAdded: boolean }) {
     this.isAdded = isAdded;
   }
 

@@ -101,13 +101,10 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     definitions(additionalProperties, "field", `${path}.additionalProperties`, errors);
   }
 
-  values(
-    schema,
-    isIntAndString(schema["anyOf"]),
-    isIntAndString(schema["allOf"]?.[0]?.anyOf),
-    path,
-    errors,
-  );
+  values(schema, path, errors, {
+    skipsAnyOf: isIntAndString(schema["anyOf"]),
+    skipsFirst: isIntAndString(schema["allOf"]?.[0]?.anyOf),
+  });
 
   if (level === "root" && type !== "" && type !== "object") {
     errors.invalid(`${path}.type`, type, "must be object at the root");
@@ -192,23 +189,19 @@ function isPlainMetadata(schema: JsonSchema): boolean {
  */
 function values(
   schema: JsonSchema,
-  skipsAnyOf: boolean,
-  skipsFirst: boolean,
   path: string,
   errors: FieldErrors,
+  { skipsAnyOf, skipsFirst }: { skipsAnyOf: boolean; skipsFirst: boolean },
 ): void {
   for (const key of JUNCTORS) {
     if (key === "anyOf" && skipsAnyOf) continue;
     for (const [index, subschema] of ((schema[key] ?? []) as JsonSchema[]).entries()) {
-      onlyValues(
-        subschema,
-        skipsFirst && key === "allOf" && index === 0,
-        `${path}.${key}[${index}]`,
-        errors,
-      );
+      onlyValues(subschema, `${path}.${key}[${index}]`, errors, {
+        skipsAnyOf: skipsFirst && key === "allOf" && index === 0,
+      });
     }
   }
-  if (isObject(schema["not"])) onlyValues(schema["not"], false, `${path}.not`, errors);
+  if (isObject(schema["not"])) onlyValues(schema["not"], `${path}.not`, errors);
   const { pattern } = schema;
   if (!pattern) return;
   try {
@@ -225,16 +218,16 @@ function values(
 /** Checks a schema inside allOf, anyOf, oneOf or not. */
 function onlyValues(
   subschema: JsonSchema,
-  skipsAnyOf: boolean,
   path: string,
   errors: FieldErrors,
+  { skipsAnyOf = false } = {},
 ): void {
   const { items, additionalProperties } = subschema;
   const properties: Record<string, JsonSchema> = subschema["properties"] ?? {};
-  values(subschema, skipsAnyOf, false, path, errors);
-  if (isObject(items)) onlyValues(items, false, `${path}.items`, errors);
+  values(subschema, path, errors, { skipsAnyOf, skipsFirst: false });
+  if (isObject(items)) onlyValues(items, `${path}.items`, errors);
   for (const [name, property] of Object.entries(properties)) {
-    onlyValues(property, false, `${path}.properties[${name}]`, errors);
+    onlyValues(property, `${path}.properties[${name}]`, errors);
   }
   if (additionalProperties !== undefined && additionalProperties !== false) {
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");

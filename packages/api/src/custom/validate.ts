@@ -33,7 +33,7 @@ class ValidationResult {
    */
   score = 0;
 
-  constructor(isDefault: boolean) {
+  constructor({ isDefault }: { isDefault: boolean }) {
     this.isDefault = isDefault;
   }
 
@@ -103,7 +103,7 @@ function attempt(
   path: string,
   isDefault = false,
 ): ValidationResult {
-  const run = new ValidationResult(isDefault);
+  const run = new ValidationResult({ isDefault });
   validateNode(schema, value, old, path, run);
   return run;
 }
@@ -410,7 +410,7 @@ function validateLogic(
   }
 
   if (allOf?.length) {
-    const all = new ValidationResult(false);
+    const all = new ValidationResult({ isDefault: false });
     let isAnyValid = false;
     for (const part of allOf) {
       const result = tryPart(part);

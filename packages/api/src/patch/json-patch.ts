@@ -40,9 +40,9 @@ export class JsonPatchError extends Error {
   /** Whether a `test` operation found another value. */
   readonly testFailed: boolean;
 
-  constructor(message: string, testFailed = false, options?: ErrorOptions) {
+  constructor(message: string, options?: ErrorOptions & { testFailed?: boolean }) {
     super(message, options);
-    this.testFailed = testFailed;
+    this.testFailed = options?.testFailed ?? false;
   }
 }
 
@@ -108,7 +108,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
           ? doc
           : (get(testTarget(doc, path), `error in test for path: '${path}'`) ?? null);
       if (!jsonEqual(found, value)) {
-        throw new JsonPatchError(`testing value ${path} failed: test failed`, true);
+        throw new JsonPatchError(`testing value ${path} failed: test failed`, { testFailed: true });
       }
       return;
     }
@@ -155,9 +155,7 @@ function copyValue(value: unknown, cost: Cost): unknown {
     if (typeof value === "object") checkLimits(text, cost.copiedValues);
   } catch (error) {
     if (!(error instanceof DecodeError || isApiError(error))) throw error;
-    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`, false, {
-      cause: error,
-    });
+    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`, { cause: error });
   }
   return cloneJson(value);
 }

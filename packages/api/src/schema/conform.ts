@@ -21,6 +21,7 @@ import {
   type Field,
   getStruct,
   getZero,
+  goElementName,
   goTypeName,
   isSchemaUnion,
   JSON_SCHEMA,
@@ -194,7 +195,7 @@ class Walk implements ConformResult {
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
       if (!isObject(value)) {
-        return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
+        return this.recordError(() => this.mismatch(type, value, goElementName(field)));
       }
       this.struct(getStruct(field.ref), value);
       return value;
@@ -225,7 +226,7 @@ class Walk implements ConformResult {
           this.mismatch(
             type,
             value,
-            goTypeName(field, true),
+            goElementName(field),
             this.converted && hasCustomUnmarshaler(field),
           );
         if (hasCustomUnmarshaler(field)) throw error();

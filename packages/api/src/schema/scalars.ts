@@ -30,8 +30,8 @@ const CHECKS: Record<Scalar, (value: unknown) => unknown> = {
     typeof value === "string" || (Number.isInteger(value) && value === ((value as number) | 0))
       ? value
       : MISMATCH,
-  time: (value) => checkTime(value, false),
-  microtime: (value) => checkTime(value, true),
+  time: (value) => checkTime(value, "seconds"),
+  microtime: (value) => checkTime(value, "microseconds"),
   duration: checkDuration,
   raw: (value) => value,
   json: (value) => value,
@@ -88,10 +88,10 @@ function checkBytes(value: unknown): unknown {
   );
 }
 
-function checkTime(value: unknown, micro: boolean): unknown {
+function checkTime(value: unknown, precision: "seconds" | "microseconds"): unknown {
   if (typeof value !== "string") return MISMATCH;
   try {
-    return canonicalTime(value, micro);
+    return canonicalTime(value, precision === "microseconds");
   } catch (error) {
     throw new ScalarError((error as Error).message, { cause: error });
   }

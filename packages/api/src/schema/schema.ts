@@ -257,9 +257,9 @@ export const getZero = (field: Field): string | number | boolean | undefined =>
  * Returns the Go type for upstream's messages: "v1.PodSpec", "[]v1.Container", "map[string]string"
  * or "int32".
  */
-export function goTypeName(field: Field, inner = false): string {
+export function goTypeName(field: Field): string {
   const element = goElementName(field);
-  if (inner || field.container === "one") return element;
+  if (field.container === "one") return element;
   // For strings, the alias is the type of the items. Otherwise it is the type of the whole list or
   // map.
   if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
@@ -290,7 +290,8 @@ const GO_NAMES: Partial<Record<Scalar, string>> = {
   schemaOrStrings: "v1.JSONSchemaPropsOrStringArray",
 };
 
-function goElementName(field: Field): string {
+/** Returns the Go type of a field's items if it is a list or a map, and otherwise its own. */
+export function goElementName(field: Field): string {
   if (field.ref !== undefined) return shortName(field.ref);
   if (field.scalar === "string" && field.alias !== undefined) return shortName(field.alias);
   return GO_NAMES[field.scalar!] ?? field.scalar!;

@@ -118,7 +118,7 @@ export function* parseClauses(text: string, count: number): Generator<VerbName> 
 export function typeProblem(
   verb: VerbName,
   type: string,
-  mayBeSpecial: boolean,
+  { mayBeSpecial }: { mayBeSpecial: boolean },
 ): string | undefined {
   const { types, only } = VERBS[verb];
   const fits =
@@ -135,11 +135,9 @@ export function format(text: string, args: ListValue): string {
       checkClause(verb, next, args.size);
       const value = args.at(next++);
       const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
-      const problem = typeProblem(
-        verb,
-        value instanceof MapValue ? "map" : getTypeName(value),
-        isSpecial,
-      );
+      const problem = typeProblem(verb, value instanceof MapValue ? "map" : getTypeName(value), {
+        mayBeSpecial: isSpecial,
+      });
       if (problem) throw new EvaluationError(problem);
       return VERBS[verb].write(
         value,

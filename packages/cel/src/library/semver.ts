@@ -121,10 +121,10 @@ const sign = (a: string | bigint, b: string | bigint): number => (a < b ? -1 : a
  * Returns the value of `semver(text, normalize)`.
  * @throws EvaluationError
  */
-export const semver = (text: string, normalize: boolean): SemverValue =>
+export const semver = (text: string, normalize = false): SemverValue =>
   new SemverValue(parse(normalize ? normalized(text) : text));
 
-function isSemver(text: string, normalize: boolean): boolean {
+function isSemver(text: string, normalize = false): boolean {
   try {
     semver(text, normalize);
     return true;
@@ -137,9 +137,9 @@ function isSemver(text: string, normalize: boolean): boolean {
 const order = (a: SemverValue, b: SemverValue): number => compareVersions(a.version, b.version);
 
 export const SEMVERS: Library = [
-  fn("semver", `string -> ${NAME}`, ([text]) => semver(text, false)),
+  fn("semver", `string -> ${NAME}`, ([text]) => semver(text)),
   fn("semver", `string, bool -> ${NAME}`, ([text, normalize]) => semver(text, normalize)),
-  fn("isSemver", "string -> bool", ([text]) => isSemver(text, false)),
+  fn("isSemver", "string -> bool", ([text]) => isSemver(text)),
   fn("isSemver", "string, bool -> bool", ([text, normalize]) => isSemver(text, normalize)),
   ...PARTS.map((part, index) =>
     method(part.toLowerCase(), `${NAME} -> int`, ([{ version }]) =>

@@ -77,7 +77,7 @@ class Search<S, I, O> {
   run(maxSteps: number): SearchResult<I, O> {
     let longest: Operation<I, O>[] = [];
     let depth = -1;
-    let stuck = this.operation(0, false);
+    let stuck = this.known[0]!;
     // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
 
@@ -101,7 +101,7 @@ class Search<S, I, O> {
       if (this.stack.length > depth) {
         depth = this.stack.length;
         longest = this.order(-SHOWN_OPERATIONS);
-        stuck = this.operation(this.list.firstReturn(), false);
+        stuck = this.known[this.list.firstReturn()]!;
       }
 
       const back = this.backtrack();
@@ -121,7 +121,7 @@ class Search<S, I, O> {
     const stateKey = this.model.key(this.state);
     for (let node = at.node; this.list.isCall(node); node = this.list.after(node)) {
       const op = node >> 1;
-      const { input, output } = this.operation(op, false);
+      const { input, output } = this.known[op]!;
       if (!this.model.isRead(input, output!)) continue;
       const states = this.model.step(this.state, input, output);
       if (
@@ -153,8 +153,8 @@ class Search<S, I, O> {
     }
     // An operation that was called after the earliest pending return must be ordered after that
     // operation.
-    const before = this.operation(this.list.firstReturn(), false).return;
-    for (let i = at.index; i < this.unknown.length && this.operation(i, true).call <= before; i++) {
+    const before = this.known[this.list.firstReturn()]!.return;
+    for (let i = at.index; i < this.unknown.length && this.unknown[i]!.call <= before; i++) {
       if (!this.doneUnknown.has(i)) {
         return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
       }

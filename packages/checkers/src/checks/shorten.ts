@@ -27,7 +27,9 @@ export function shorten(operations: readonly KvOperation[]): {
     .map((change) => operations.map(change))
     .filter(isViolation);
   const found =
-    simplified.length > 0 ? simplified.map((each) => drop(each, true)) : [drop(operations, false)];
+    simplified.length > 0
+      ? simplified.map((each) => drop(each, { writes: true }))
+      : [drop(operations, { writes: false })];
   const remaining = found.reduce((best, each) => (each.length < best.length ? each : best));
   const result = search(kvModel, remaining, MAX_STEPS);
   return {
@@ -40,7 +42,10 @@ export function shorten(operations: readonly KvOperation[]): {
  * Drops operations in ever smaller chunks while a violation remains (delta debugging).
  * @param writes whether writes may be dropped too
  */
-function drop(operations: readonly KvOperation[], writes: boolean): readonly KvOperation[] {
+function drop(
+  operations: readonly KvOperation[],
+  { writes }: { writes: boolean },
+): readonly KvOperation[] {
   let remaining = firstViolation(operations);
   for (let size = Math.ceil(remaining.length / 2), dropped = false; size >= 1; ) {
     for (let at = 0; at < remaining.length; ) {

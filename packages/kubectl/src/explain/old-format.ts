@@ -123,7 +123,7 @@ function fieldList(
     .map(([name, field]) => {
       const head = `${" ".repeat(indent)}${name}\t<${formatType(field, document)}>`;
       if (recursive) {
-        return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
+        return `${head}\n${fieldList(field, document, recursive, indent + FIELD_INDENT, seen)}`;
       }
       const required = schema.required?.includes(name) ? " -required-" : "";
       return `${head}${required}\n${indented(wrapped(field.description ?? "", WIDTH - indent - 2), indent + 2)}\n`;

@@ -86,7 +86,7 @@ function fieldList(
     a < b ? -1 : 1,
   )) {
     text += fieldText(target, name, field, document, recursive, 2 * level);
-    if (recursive) text += fieldList(field, document, true, level + 1, known);
+    if (recursive) text += fieldList(field, document, recursive, level + 1, known);
   }
   for (const part of [...(target.allOf ?? []), target.items, getValuesSchema(target)]) {
     if (part) text += fieldList(part, document, recursive, level, known);

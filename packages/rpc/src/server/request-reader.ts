@@ -82,7 +82,7 @@ export class RequestReader implements Failable {
     limits: RequestLimits,
     stream: CallStream,
     call: Failable,
-    single: boolean,
+    { single }: { single: boolean },
     onMessage: (message: Buffer) => void,
   ) {
     this.limits = limits;

@@ -201,7 +201,7 @@ export class Router {
   private runUnary(handler: UnaryHandler, stats: CallStats, stream: CallStream): void {
     const call = new UnaryCall(stream, stats);
     stats.started++;
-    const reader = new RequestReader(this.limits, stream, call, true, (message) => {
+    const reader = new RequestReader(this.limits, stream, call, { single: true }, (message) => {
       stats.receive(message);
       handler(message, call);
     });
@@ -230,7 +230,7 @@ export class Router {
       this.limits,
       stream,
       call,
-      stats.type === "server_stream",
+      { single: stats.type === "server_stream" },
       (message) => {
         stats.receive(message);
         call.onMessage(message);

@@ -58,9 +58,9 @@ export function validateDeviceClaim(
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
     if (matchAttribute !== undefined) {
-      attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
+      attributeName(matchAttribute, `${at}.matchAttribute`, errors, { requiresDomain: true });
     } else if (distinctAttribute !== undefined) {
-      attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
+      attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, { requiresDomain: true });
     } else {
       errors.required(
         at,

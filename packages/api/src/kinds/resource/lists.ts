@@ -57,15 +57,12 @@ export function poolName(name: string | undefined, field: string, errors: FieldE
   for (const part of name.split("/")) errors.invalidEach(field, part, dns1123SubdomainErrors(part));
 }
 
-/**
- * Validates the name of an attribute, such as "model" or "gpu.example.com/model".
- * @param full whether the name must have a domain
- */
+/** Validates the name of an attribute, such as "model" or "gpu.example.com/model". */
 export function attributeName(
   name: string,
   field: string,
   errors: FieldErrors,
-  full = false,
+  { requiresDomain = false } = {},
 ): void {
   const [first = "", second] = name.split("/");
   const id = second ?? first;
@@ -80,7 +77,7 @@ export function attributeName(
     if (byteLength(id) > MAX_IDENTIFIER_BYTES) errors.tooLong(field, MAX_IDENTIFIER_BYTES);
     if (!C_IDENTIFIER.test(id)) errors.invalid(field, id, C_IDENTIFIER_RULE);
   }
-  if (full && second === undefined) {
+  if (requiresDomain && second === undefined) {
     errors.invalid(
       field,
       name,

@@ -111,13 +111,16 @@ async function restore(
     return void (await patchObject(server, found, "strategic", source["data"], query));
   }
   const { spec, metadata } = source as Deployment;
-  const pick = (annotations: Record<string, string> | undefined, keepOwned: boolean) =>
+  const pick = (
+    annotations: Record<string, string> | undefined,
+    { keepOwned }: { keepOwned: boolean },
+  ) =>
     Object.entries(annotations ?? {}).filter(
       ([key]) => OWN_ANNOTATIONS.includes(key) === keepOwned,
     );
   const annotations = Object.fromEntries([
-    ...pick(found.object.metadata.annotations, true),
-    ...pick(metadata.annotations, false),
+    ...pick(found.object.metadata.annotations, { keepOwned: true }),
+    ...pick(metadata.annotations, { keepOwned: false }),
   ]);
   const operations = [
     { op: "replace", path: "/spec/template", value: withoutHash(spec?.template) },

@@ -232,7 +232,7 @@ const PV_SOURCES: Readonly<Record<string, SourceCheck>> = {
         : dns1123LabelErrors(namespace);
     errors.invalidEach(`${field}.endpointsNamespace`, namespace, problems);
   },
-  iscsi: (source, field, errors) => iscsi(source, field, errors, true),
+  iscsi: (source, field, errors) => iscsi(source, field, errors, { isPersistent: true }),
   azureFile({ secretName, shareName, secretNamespace }, field, errors) {
     if (!secretName) errors.required(`${field}.secretName`);
     if (!shareName) errors.required(`${field}.shareName`);

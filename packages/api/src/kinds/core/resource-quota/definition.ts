@@ -16,8 +16,8 @@ export const resourceQuotas = defineResource(ResourceQuotas, {
   ],
   table: [
     nameColumn(),
-    column("Request", (quota) => usage(quota, false)),
-    column("Limit", (quota) => usage(quota, true)),
+    column("Request", (quota) => usage(quota, { limits: false })),
+    column("Limit", (quota) => usage(quota, { limits: true })),
     ageColumn(),
   ],
   strategy: {
@@ -51,7 +51,7 @@ function warnings({ spec }: ResourceQuota): string[] {
 /**
  * Shows the usage, such as "pods: 1/10, requests.cpu: 100m/1". Limits have a column of their own.
  */
-function usage({ status }: ResourceQuota, limits: boolean): string {
+function usage({ status }: ResourceQuota, { limits }: { limits: boolean }): string {
   return Object.keys(status?.hard ?? {})
     .filter((name) => name.startsWith("limits.") === limits)
     .sort()

@@ -77,11 +77,11 @@ function gitRepo(source: Source, field: string, errors: FieldErrors): void {
   descendingPath(source.directory ?? "", `${field}.directory`, errors);
 }
 
-/** @param inVolume upstream's messages about PersistentVolumes are shorter */
-function initiator(name: string, field: string, errors: FieldErrors, inVolume: boolean): void {
+/** @param isPersistent upstream's messages about PersistentVolumes are shorter */
+function initiator(name: string, field: string, errors: FieldErrors, isPersistent: boolean): void {
   const form = "must be valid format";
   if (!/^(iqn|eui|naa)/.test(name)) {
-    errors.invalid(field, name, inVolume ? form : `${form} starting with iqn, eui, or naa`);
+    errors.invalid(field, name, isPersistent ? form : `${form} starting with iqn, eui, or naa`);
   } else if (!INITIATOR.test(name)) {
     errors.invalid(field, name, form);
   }
@@ -109,10 +109,15 @@ export function portalName(
   }
 }
 
-export function iscsi(source: Source, field: string, errors: FieldErrors, inVolume = false): void {
+export function iscsi(
+  source: Source,
+  field: string,
+  errors: FieldErrors,
+  { isPersistent = false } = {},
+): void {
   require(source, ["targetPortal"], field, errors);
   if (source.iqn) {
-    initiator(source.iqn, `${field}.iqn`, errors, inVolume);
+    initiator(source.iqn, `${field}.iqn`, errors, isPersistent);
   } else {
     errors.required(`${field}.iqn`);
   }
@@ -120,11 +125,11 @@ export function iscsi(source: Source, field: string, errors: FieldErrors, inVolu
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef) {
     errors.required(`${field}.secretRef`);
   }
-  if (inVolume && source.secretRef && !source.secretRef.name) {
+  if (isPersistent && source.secretRef && !source.secretRef.name) {
     errors.required(`${field}.secretRef.name`);
   }
   if (source.initiatorName !== undefined) {
-    initiator(source.initiatorName, `${field}.initiatorname`, errors, inVolume);
+    initiator(source.initiatorName, `${field}.initiatorname`, errors, isPersistent);
   }
 }
 
