@@ -60,8 +60,8 @@ export interface OpenStream {
   /** Number of written bytes that are still buffered in this process. */
   readonly waitingBytes: number;
   /**
-   * Sends bytes. `onFlushed` is called when the buffer may be reused, because it has been sent or
-   * never will be.
+   * Sends bytes, and half-closes the stream after them if `end` is true. `onFlushed` is called when
+   * the buffer may be reused, because it has been sent or never will be.
    */
   write(bytes: Buffer, end: boolean, onFlushed?: () => void): void;
   cancel(): void;
