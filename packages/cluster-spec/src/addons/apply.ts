@@ -20,6 +20,7 @@ import {
   Services,
   StorageClasses,
 } from "@flotilla/api";
+import { GatewayClasses } from "@flotilla/api/gateway-api.ts";
 import { type Clock, readJson, retry } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { getDistribution } from "../distribution.ts";
@@ -28,7 +29,6 @@ import { autoscaler, autoscalerAccount, cloudDisk, diskClass, diskDriver } from 
 import { ClusterTaintPolicies, failoverPolicy, federationApi } from "./federation/index.ts";
 import { gatewayApi } from "./gateway-api/definitions.ts";
 import {
-  GatewayClasses,
   gatewayClass,
   ingressClass,
   ingressDeployment,

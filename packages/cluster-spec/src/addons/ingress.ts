@@ -2,7 +2,6 @@ import {
   BUILTIN_GATEWAY_CONTROLLER,
   BUILTIN_INGRESS_CONTROLLER,
   type Deployment,
-  resourceType,
   type Service,
 } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
@@ -32,14 +31,6 @@ export const ingressClass = {
   },
   spec: { controller: BUILTIN_INGRESS_CONTROLLER },
 };
-
-export const GatewayClasses = resourceType(
-  "gateway.networking.k8s.io",
-  "v1",
-  "gatewayclasses",
-  "GatewayClass",
-  { namespaced: false },
-);
 
 export const gatewayClass = {
   apiVersion: "gateway.networking.k8s.io/v1",
