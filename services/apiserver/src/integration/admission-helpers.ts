@@ -13,7 +13,7 @@ export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
  * Polls until the response matches, since admission picks up a new configuration asynchronously.
  * After the timeout it returns the last response, so that the caller's assertion shows it.
  */
-export async function pollUntil<T>(
+export async function waitForReply<T>(
   poll: () => Promise<T>,
   isExpected: (reply: T) => boolean,
 ): Promise<T> {

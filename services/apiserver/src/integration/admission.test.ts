@@ -5,7 +5,7 @@ import {
   configMap,
   createNamespace,
   only,
-  pollUntil,
+  waitForReply,
 } from "./admission-helpers.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
@@ -39,7 +39,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
         .status,
       201,
     );
-    const defaulted = await pollUntil(
+    const defaulted = await waitForReply(
       () => admin.post(`${path}/pods?dryRun=All`, pod("p")),
       ({ json }) => json.spec?.containers[0].resources.limits !== undefined,
     );
@@ -65,7 +65,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
     await admin.merge(`${path}/resourcequotas/q/status`, {
       status: { hard, used: { pods: "0", "requests.cpu": "0" } },
     });
-    await pollUntil(
+    await waitForReply(
       () => admin.request(`${path}/resourcequotas/q`),
       ({ json }) => json.status.used !== undefined,
     );
@@ -159,7 +159,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
     });
     const deployments = "/apis/apps/v1/namespaces/policed/deployments";
 
-    const refused = await pollUntil(
+    const refused = await waitForReply(
       () => admin.post(`${deployments}?dryRun=All`, deployment(4)),
       ({ json }) => json.message?.includes("at most"),
     );

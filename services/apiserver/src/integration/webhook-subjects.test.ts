@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, beforeEach, describe, test } from "node:test";
-import { CONFIGURATIONS, configMap, createNamespace, pollUntil } from "./admission-helpers.ts";
+import { CONFIGURATIONS, configMap, createNamespace, waitForReply } from "./admission-helpers.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 import { HookServer, patch } from "./hook-server.ts";
@@ -81,7 +81,7 @@ describe("admission webhook requests and responses", () => {
       });
     }
 
-    await pollUntil(
+    await waitForReply(
       () => admin.post(`${NS}/configmaps?dryRun=All`, configMap("c")),
       () => !!seenBy("/mutating") && !!seenBy("/validating"),
     );
@@ -184,7 +184,7 @@ describe("admission webhook requests and responses", () => {
           .split("\n")
           .slice(0, -1)
           .find((line) => line.includes(id));
-      const { annotations } = JSON.parse((await pollUntil(read, Boolean))!);
+      const { annotations } = JSON.parse((await waitForReply(read, Boolean))!);
       return ["mutation", "patch"].map((kind) =>
         JSON.parse(annotations[`${kind}.webhook.admission.k8s.io/round_0_index_0`] ?? "null"),
       );

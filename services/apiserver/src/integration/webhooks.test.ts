@@ -5,7 +5,7 @@ import {
   configMap,
   createNamespace,
   only,
-  pollUntil,
+  waitForReply,
 } from "./admission-helpers.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
@@ -74,7 +74,7 @@ describe("admission webhooks of a running server", () => {
       clientConfig: hooks.clientConfig(harness, "/check"),
       ...only("hooked"),
     });
-    const created = await pollUntil(
+    const created = await waitForReply(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json, headers }) =>
         json.metadata?.labels?.seen === "yes" && headers["warning"] !== undefined,
@@ -130,7 +130,7 @@ describe("admission webhooks of a running server", () => {
       timeoutSeconds: 20,
       ...only("broken"),
     });
-    const failed = await pollUntil(
+    const failed = await waitForReply(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ status }) => status === 500,
     );
@@ -151,7 +151,7 @@ describe("admission webhooks of a running server", () => {
       ...only("broken"),
     };
     await configure("Validating", "slow", slow);
-    const late = await pollUntil(
+    const late = await waitForReply(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ status }) => status === 500,
     );
@@ -168,7 +168,7 @@ describe("admission webhooks of a running server", () => {
       ...only("broken"),
     });
     const failedOpen = /fail_open_count\{name="open.example.com",type="validating"\} [1-9]/;
-    await pollUntil(
+    await waitForReply(
       async () => {
         assert.equal(
           (await admin.post(`${path}/configmaps?dryRun=All`, configMap("c"))).status,
@@ -198,7 +198,7 @@ describe("admission webhooks of a running server", () => {
       ],
       ...only("conditioned"),
     });
-    const refused = await pollUntil(
+    const refused = await waitForReply(
       () => admin.post(`${path}/configmaps`, configMap("c", { data: { mark: "x" } })),
       ({ status }) => status !== 201 && status !== 409,
     );
@@ -215,7 +215,7 @@ describe("admission webhooks of a running server", () => {
       sideEffects: "NoneOnDryRun",
     };
     await configure("Validating", "effects", { ...effects, ...only("conditioned") });
-    const dry = await pollUntil(
+    const dry = await waitForReply(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("e")),
       ({ status }) => status !== 201,
     );
@@ -250,7 +250,7 @@ describe("admission webhooks of a running server", () => {
       hook("b.example.com", "/add"),
     );
 
-    const created = await pollUntil(
+    const created = await waitForReply(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json }) => json.data?.added !== undefined,
     );
@@ -299,7 +299,7 @@ describe("admission webhooks of a running server", () => {
       ...only("scaled"),
     });
 
-    const scaled = await pollUntil(
+    const scaled = await waitForReply(
       () => admin.merge(`${deployments}/d/scale`, { spec: { replicas: 9 } }),
       ({ json }) => json.spec?.replicas === 5 && hooks.received.some(({ path }) => path === "/odd"),
     );

@@ -40,7 +40,7 @@ import type { Command } from "../context.ts";
 import type { UpDeps } from "../up/create.ts";
 import { rollOut } from "../up/rollout.ts";
 import { requireUneditedManifests } from "../up/update.ts";
-import { pollUntil, readyzOnNode, retryUnavailable, type Startup } from "../up/wait.ts";
+import { readyzOnNode, retryUnavailable, type Startup, waitThroughErrors } from "../up/wait.ts";
 
 const STATIC_PODS = DISTRIBUTED_COMPONENTS.filter((name) => name !== "kube-proxy");
 const POLL_INTERVAL_MS = 250;
@@ -199,7 +199,13 @@ async function upgradeKubelet(
     throw new Error(`${node} is not Ready with the new kubelet`);
   };
   const waitUntilReady = () =>
-    pollUntil(clock, getDeadlineMs(), POLL_INTERVAL_MS, checkVersion, cluster.watchFailures());
+    waitThroughErrors(
+      clock,
+      getDeadlineMs(),
+      POLL_INTERVAL_MS,
+      checkVersion,
+      cluster.watchFailures(),
+    );
 
   // An earlier attempt may have failed while it waited for this node.
   const instance = formatInstance("kubelet", node);
@@ -323,7 +329,9 @@ async function waitForControlPlane(
   };
 
   const deadlineMs = clock.monotonic() + timeoutMs;
-  await pollUntil(clock, deadlineMs, POLL_INTERVAL_MS, check, async () => signal.throwIfAborted());
+  await waitThroughErrors(clock, deadlineMs, POLL_INTERVAL_MS, check, async () =>
+    signal.throwIfAborted(),
+  );
 }
 
 /** Waits until a component's mirror pod has the image of the cluster's spec, and is Ready. */
@@ -345,7 +353,7 @@ async function waitForStaticPod(
   };
 
   const deadlineMs = clock.monotonic() + timeoutMs;
-  await pollUntil(clock, deadlineMs, POLL_INTERVAL_MS, check, cluster.watchFailures());
+  await waitThroughErrors(clock, deadlineMs, POLL_INTERVAL_MS, check, cluster.watchFailures());
 }
 
 async function upgradeAddons(
@@ -387,7 +395,7 @@ async function upgradeAddons(
     throw new Error("the DaemonSet kube-proxy has not been rolled out");
   };
   await steps.step("addons", "Rolling out kube-proxy", () =>
-    pollUntil(clock, deadlineMs, POLL_INTERVAL_MS, checkRollout, async () =>
+    waitThroughErrors(clock, deadlineMs, POLL_INTERVAL_MS, checkRollout, async () =>
       signal.throwIfAborted(),
     ),
   );

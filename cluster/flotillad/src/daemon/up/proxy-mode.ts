@@ -19,7 +19,7 @@ import {
 } from "@flotilla/cluster-spec/addons/index.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
-import { pollUntil } from "./wait.ts";
+import { waitThroughErrors } from "./wait.ts";
 
 const SYSTEM = { namespace: "kube-system" };
 const FLAG = "--proxy-mode=";
@@ -112,5 +112,5 @@ export async function replaceProxies(
     return true;
   };
 
-  await pollUntil(clock, deadlineMs, POLL_INTERVAL_MS, reconcile, checkAbort);
+  await waitThroughErrors(clock, deadlineMs, POLL_INTERVAL_MS, reconcile, checkAbort);
 }

@@ -9,7 +9,7 @@ import {
 } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
 import { ComponentFailedError, getUserMounts, type NodeHandle } from "../../nodes/index.ts";
-import { pollUntil, readyzOnNode } from "./wait.ts";
+import { readyzOnNode, waitThroughErrors } from "./wait.ts";
 
 const RESTART_KUBELET = { action: NodeServiceRequest_Action.RESTART, name: "kubelet" };
 /** How long a restarted kubelet must stay up. One with invalid flags exits within this time. */
@@ -108,7 +108,13 @@ function reboot(
     await node.power(PowerRequest_Action.REBOOT);
     if (role !== "control-plane") return;
     const isReady = () => readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
-    await pollUntil(clock, clock.monotonic() + timeoutMs, 200, isReady, cluster.watchFailures());
+    await waitThroughErrors(
+      clock,
+      clock.monotonic() + timeoutMs,
+      200,
+      isReady,
+      cluster.watchFailures(),
+    );
   });
 }
 
@@ -134,7 +140,7 @@ async function restartPods(
     return readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
   };
   await steps.step("roll-out", `Restarting ${written.join(", ")} on ${node.name}`, () =>
-    pollUntil(clock, clock.monotonic() + timeoutMs, 200, attempt, checkAbort),
+    waitThroughErrors(clock, clock.monotonic() + timeoutMs, 200, attempt, checkAbort),
   );
 }
 

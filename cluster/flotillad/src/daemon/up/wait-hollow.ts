@@ -2,7 +2,7 @@ import { isNotFound, Leases } from "@flotilla/api";
 import { allOrFirstError, type Clock } from "@flotilla/base";
 import type { Cluster } from "../../cluster/index.ts";
 import { HOLLOW_COMPONENT, removeNode } from "../../nodes/index.ts";
-import { pollUntil, retryUnavailable, type Startup, StartupAbortedError } from "./wait.ts";
+import { retryUnavailable, type Startup, StartupAbortedError, waitThroughErrors } from "./wait.ts";
 
 const POLL_INTERVAL_MS = 250;
 const CONCURRENT_DELETIONS = 16;
@@ -52,7 +52,7 @@ export async function hollowNodesReady(
     }
     return true;
   };
-  await pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, attempt, abortCheck(deps));
+  await waitThroughErrors(deps.clock, deadlineMs, POLL_INTERVAL_MS, attempt, abortCheck(deps));
 }
 
 const abortCheck =

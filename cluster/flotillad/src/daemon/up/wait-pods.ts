@@ -2,7 +2,7 @@ import { Events, isConditionTrue, type Pod, Pods } from "@flotilla/api";
 import { type ReflectorDeps, SharedInformer } from "@flotilla/client";
 import type { Steps } from "@flotilla/control";
 import { HOST_ACCESS_DENIED } from "@flotilla/cri/host-access.ts";
-import { pollUntil } from "./wait.ts";
+import { waitThroughErrors } from "./wait.ts";
 
 const POLL_INTERVAL_MS = 100;
 const MAX_NAMES = 5;
@@ -68,7 +68,7 @@ export async function waitForPods(
         }
         return true;
       };
-      return pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () =>
+      return waitThroughErrors(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () =>
         deps.signal.throwIfAborted(),
       );
     });

@@ -22,13 +22,13 @@ import { describeNodes, splitLabels } from "../../nodes/index.ts";
 import { readProxyMode, replaceProxies } from "./proxy-mode.ts";
 import {
   nodesReady,
-  pollUntil,
   queryDns,
   readyz,
   readyzOnNode,
   retryUnavailable,
   type Startup,
   StartupAbortedError,
+  waitThroughErrors,
 } from "./wait.ts";
 
 /** What the steps of `waitUntilReady` share. */
@@ -112,7 +112,7 @@ async function finishBlankNodes(wait: Wait): Promise<void> {
     return awaitsInit(cluster) || readyz("127.0.0.1", apiPort, cluster.ca);
   };
   await steps.step("api", `Waiting for the API on 127.0.0.1:${apiPort}`, () =>
-    pollUntil(clock, deadlineMs, 200, poll, checkAbort),
+    waitThroughErrors(clock, deadlineMs, 200, poll, checkAbort),
   );
 }
 
@@ -128,7 +128,13 @@ function requireControlPlane(cluster: Cluster): void {
 async function waitForApi({ cluster, clock, steps, deadlineMs, checkAbort }: Wait): Promise<void> {
   const { spec, ca } = cluster;
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
-    pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
+    waitThroughErrors(
+      clock,
+      deadlineMs,
+      100,
+      () => readyz("127.0.0.1", spec.apiPort, ca),
+      checkAbort,
+    ),
   );
 }
 
@@ -213,7 +219,7 @@ async function waitForDns(wait: Wait, client: ApiClient): Promise<void> {
   const lookup = () =>
     queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
   await steps.step("dns", "Waiting for cluster DNS", () =>
-    pollUntil(clock, deadlineMs, 100, lookup, checkAbort),
+    waitThroughErrors(clock, deadlineMs, 100, lookup, checkAbort),
   );
 }
 
@@ -255,7 +261,7 @@ export async function waitForNode(
   const node = listNodes(spec).find((each) => each.name === name)!;
   const role = getRole(cluster, node);
   if (role === "control-plane") {
-    await pollUntil(
+    await waitThroughErrors(
       clock,
       deadlineMs,
       100,

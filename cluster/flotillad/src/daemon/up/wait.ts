@@ -32,7 +32,7 @@ export class StartupAbortedError extends Error {
  * Calls `waitFor` for a step of a startup, where an attempt that throws only means "not yet".
  * @throws Error at the deadline, with the last attempt's error
  */
-export async function pollUntil<T>(
+export async function waitThroughErrors<T>(
   clock: Clock,
   deadlineMs: number,
   intervalMs: number,
@@ -82,7 +82,7 @@ export async function retryUnavailable<T>(
       return { error };
     }
   };
-  const result = await pollUntil(clock, deadlineMs, 500, attempt, checkAbort);
+  const result = await waitThroughErrors(clock, deadlineMs, 500, attempt, checkAbort);
   if ("error" in result) throw result.error;
   return result.value;
 }
@@ -161,7 +161,7 @@ export async function nodesReady(
     report(`Nodes Ready: ${readyCount} of ${names.length}`);
     return missing.length === 0 ? true : undefined;
   };
-  await pollUntil(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
+  await waitThroughErrors(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
     if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) throw error;
     throw new Error(
       `${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``,
