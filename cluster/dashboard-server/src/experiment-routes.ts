@@ -40,8 +40,9 @@ export interface ExperimentDeps {
 }
 
 /**
- * Routes for chaos experiments. They run `flotilla chaos`, so the dashboard and the CLI behave the
- * same and see each other's runs.
+ * Routes for chaos experiments. They start `flotilla chaos` as a separate process, because an
+ * experiment must survive flotillad, and because `cluster/` can't import the code in `chaos/` that
+ * runs experiments and reads reports. The dashboard and the CLI see each other's runs.
  */
 export function experimentRoutes({
   clock,
@@ -105,8 +106,7 @@ export function experimentRoutes({
 
       const file = getFile(body as ExperimentRequest);
       const { command, env } = flotilla();
-      // The experiment survives flotillad. The next flotillad finds it by its record in
-      // `runningDir`.
+      // If flotillad restarts, the next one finds the experiment by its record in `runningDir`.
       const child = spawn(command, ["chaos", "run", file], {
         env,
         stdio: "ignore",

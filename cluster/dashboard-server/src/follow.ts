@@ -12,6 +12,9 @@ export interface FollowDeps {
 /**
  * Connects a browser to `flotilla lab follow` or `flotilla drill follow`, so that the dashboard and
  * the CLI run the same labs and drills. Each message is one line of that command's input or output.
+ *
+ * The command is a separate process, because `cluster/` can't import the code in `learn/`. This
+ * also keeps that code out of flotillad's memory, and its crashes from stopping flotillad.
  */
 export function follow(
   { layout, install }: FollowDeps,
