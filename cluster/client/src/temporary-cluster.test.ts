@@ -52,6 +52,19 @@ test("a cluster that fails to start is deleted, unless the user keeps it", async
   );
 });
 
+test("the command that deletes a kept cluster is printed before the cluster starts", async (t) => {
+  const { context, userSettings, directory } = setUp(t);
+  const printedBeforeStart: string[] = [];
+  context.printErr = (text) => {
+    if (!existsSync(directory)) printedBeforeStart.push(text);
+  };
+
+  const creation = createTemporaryCluster(context, { purpose: "check", userSettings, keep: true });
+  await assert.rejects(creation, /flotillad did not start/);
+  const [name] = readdirSync(directory);
+  assert.match(printedBeforeStart.join(""), new RegExp(`flotilla down --name ${name} `));
+});
+
 test("only a cluster whose owner has ended counts as abandoned", async (t) => {
   const { context, userSettings, directory } = setUp(t);
   for (const name of ["abandoned", "kept", "owned"]) {

@@ -99,6 +99,9 @@ export async function createTemporaryCluster(
   context.printErr(`Creating the temporary cluster ${settings.name}\n`);
   await using cleanup = new AsyncDisposableStack();
   if (keep) {
+    // A command that crashes or is killed never gets to its final message.
+    const down = formatCommand(context, settings, "down");
+    context.printErr(`It will be kept. To delete it afterwards, run\n  ${down}\n`);
     cleanup.defer(() => context.printErr(describeKept(context, settings)));
   } else {
     cleanup.use(ownCluster(context, settings));
