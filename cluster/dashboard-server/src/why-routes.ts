@@ -7,8 +7,9 @@ import { formatKind } from "./format-kind.ts";
 import type { RouteHandler } from "./http/handler.ts";
 
 /**
- * Explains an object or diagnoses the cluster. It runs `flotilla why`, so that the dashboard and
- * the CLI agree.
+ * Explains an object or diagnoses the cluster. It starts `flotilla why` as a separate process,
+ * because that command lists the cluster's objects. In this process, they could exhaust the heap,
+ * or stall the load balancer.
  */
 export function whyRoutes({
   layout,
