@@ -6,6 +6,7 @@ export interface Token {
   kind: "ident" | "quoted" | "const" | "op" | "end";
   /** The operator, the identifier, or the literal as it is written. */
   text: string;
+  /** The offset in the source text. */
   at: number;
   value?: Value;
 }
@@ -22,7 +23,9 @@ const SPACE = /[\t\n\f\r ]+|\/\/[^\n]*/y;
 const NUMBER =
   /0[xX][0-9a-fA-F]+[uU]?|(?:\d+\.\d+|\.\d+)(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\d+[uU]?/y;
 const IDENT = /[_a-zA-Z][_a-zA-Z0-9]*/y;
+/** A field name in backticks, such as `content-type`. */
 const QUOTED = /`([a-zA-Z0-9_.\-/ ]+)`/y;
+/** Only the start of a literal: the prefixes r (raw) and b (bytes), and the opening quote. */
 const STRING = /(?:[rR]?[bB]?|[bB][rR])(?:"""|'''|"|')/y;
 const OPERATOR = /\.\?|\[\?|&&|\|\||==|!=|<=|>=|[-+*/%<>!?:.,()[\]{}]/y;
 const KEYWORDS = new Map<string, Value>(Object.entries({ true: true, false: false, null: null }));
@@ -99,7 +102,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       at += found[0].length;
       tokens.push({ kind: "op", text: found[0], at: start });
     } else if ("=&|".includes(text.charAt(at))) {
-      // The lexer expects the same character again, and then skips what it finds instead.
+      // Half of ==, && or ||. The character in place of the second half is skipped too.
       skip(Math.min(at + 2, text.length));
     } else {
       skip(at + String.fromCodePoint(text.codePointAt(at)!).length);

@@ -6,8 +6,8 @@ import { AUTHENTICATION_FLAGS } from "./flags/authentication.ts";
 import { runtimeConfigProblem } from "./flags/runtime-config.ts";
 
 /**
- * The flags have kube-apiserver's names, defaults and sections. Only --grpc-port is specific to
- * Flotilla.
+ * The flags have kube-apiserver's names, defaults and sections. Flotilla adds its own, such as
+ * --grpc-port, --etcd-failover and --endpoint-lease-ttl.
  */
 export const FLAGS = {
   ...flagSection("Etcd", {

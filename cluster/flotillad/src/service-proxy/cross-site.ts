@@ -31,6 +31,6 @@ export function initiatingSite({
   }
   const from = origin ?? referer;
   if (from === undefined) return headers["sec-fetch-site"] === "cross-site" ? "" : undefined;
-  // local files and sandboxed frames have the origin "null"
+  // Local files and sandboxed frames have the origin "null", which has no host.
   return normalizeHost(/^\w+:\/\/([^/]+)/.exec(from)?.[1]);
 }

@@ -5,7 +5,7 @@ import { getPosition, indentationAfter } from "./lines.ts";
 
 /**
  * Renders the text of an object. It is a plain text field, so that keyboards and screen readers
- * work with it as with any other.
+ * work with it as with any other. It is read-only while the values of a Secret are `hidden`.
  */
 export function YamlField({
   label,
@@ -31,7 +31,7 @@ export function YamlField({
     event.preventDefault();
     if (event.ctrlKey || event.metaKey) return void editor.apply();
     const before = text.slice(0, event.currentTarget.selectionStart);
-    // Unlike a change of the value, this can be undone by the user.
+    // execCommand is deprecated, but unlike setting the value, the user can undo it.
     document.execCommand("insertText", false, `\n${indentationAfter(before)}`);
   };
 

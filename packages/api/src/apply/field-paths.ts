@@ -1,4 +1,8 @@
-/** Computes the field set of a configuration: the fields that its applier will own. */
+/**
+ * Computes the field set of a configuration: the fields that its applier will own. The set has the
+ * format of `managedFields`. For example, `{ spec: { replicas: 3 } }` becomes
+ * `{ "f:spec": { "f:replicas": {} } }`.
+ */
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, SELF } from "./field-set.ts";
@@ -31,6 +35,8 @@ function childFields(shape: Shape, value: unknown, isMember: boolean): FieldSet 
       const member = memberShape(shape, name);
       if (!member) continue;
       const inner = value[name];
+      // A field that the schema declares is owned only through its children, unless it is null or
+      // an empty object. An entry of a map is always owned itself.
       const itself = !isNamed(shape, name) || inner === null || (isObject(inner) && isEmpty(inner));
       const below = childFields(member, inner, itself);
       if (itself || below !== undefined) add(`f:${name}`, below);

@@ -246,7 +246,7 @@ const CONTROLLERS: Grant[] = [
 ];
 
 export interface PermissionOptions {
-  /** Whether this is a multi-host cluster. */
+  /** Whether kube-proxy and DNS use service accounts rather than client certificates. */
   hasAccounts?: boolean;
   hasCloud?: boolean;
 }

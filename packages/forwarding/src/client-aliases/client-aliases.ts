@@ -41,9 +41,15 @@ const REFRESH_MS = 60_000;
  * Preserves the client's source IP. A process can't connect from a nonlocal address, so each client
  * gets a local alias, which the kernel SNATs to the client IP:
  *
- *   client 10.244.1.5 ──▶ this process, which connects from 250.244.1.5 ──▶ kernel ──▶ endpoint, which sees 10.244.1.5
- *  The endpoint's responses must be routed through this node, where the kernel reverses the translation. Invariant: a client is in
- *  `aliases` only while the kernel has a rule for its alias.
+ *   client 10.244.1.5
+ *     ──▶ this process, which connects from 250.244.1.5
+ *     ──▶ kernel
+ *     ──▶ endpoint, which sees 10.244.1.5
+ *
+ * The endpoint's responses must be routed through this node, where the kernel reverses the
+ * translation.
+ *
+ * Invariant: a client is in `aliases` only while the kernel has a rule for its alias.
  */
 export class ClientAliases implements SourceAddresses {
   private readonly deps: ClientAliasesDeps;
@@ -55,6 +61,7 @@ export class ClientAliases implements SourceAddresses {
    */
   private readonly aliases = new Map<string, string | undefined>();
   private waiting: { client: string; done: Done }[] = [];
+  /** The outcome of the last write of the rules, or "new" before the first one. */
   private state: "new" | "works" | "fails" = "new";
   private writing = false;
   /** Whether something changed during the current write, so that another one is needed. */
@@ -67,6 +74,7 @@ export class ClientAliases implements SourceAddresses {
     this.ranges = (config.ranges ?? []).map((range) => mustParseCidr(range));
   }
 
+  /** Calls `done` with the client's alias. If that needs a new rule, it is written first. */
   of(client: string, done: Done): void {
     if (this.deps.clock.monotonic() - this.writtenMs >= REFRESH_MS) void this.write();
     if (this.state === "fails") return done(undefined);

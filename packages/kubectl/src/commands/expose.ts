@@ -10,6 +10,7 @@ import { findTargets, forEach } from "../objects/targets.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
 
 const MAX_NAME_LENGTH = 63;
+// This command has no --validate flag.
 const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-expose");
 
 const FLAGS = {

@@ -28,6 +28,7 @@ export function matchPodFailurePolicy(job: Job, pod: Pod): FailurePolicyMatch {
   return { counts: true };
 }
 
+/** Returns a message that says how the pod matches the rule, or undefined if it doesn't. */
 function matches(rule: Rule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {

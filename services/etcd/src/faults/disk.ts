@@ -21,6 +21,7 @@ export function faultyDisk(inner: Disk, faults: Faults, deps: DiskFaultDeps): Di
     read: (path) => inner.read(path),
     readInBackground: inner.readInBackground,
     async open(path, keepBytes) {
+      // Opening a new or emptied file takes one byte of space, so that it fails on a full disk.
       if (keepBytes === 0 && faults.takeSpace(1) === 0) throw enospc(faults, "open");
       return faultyFile(await inner.open(path, keepBytes), faults, deps);
     },

@@ -13,7 +13,9 @@ import type { Conf, NodeId } from "@flotilla/raft";
  * a false positive is harmless, and the election timeout itself can be long enough for a busy host.
  */
 
+/** How much longer each member waits than the one that is ranked before it. */
 const STEP_MS = 30;
+/** The range of the random jitter that is added to each delay. */
 const SPREAD_MS = 8;
 /**
  * How long an election may take: two fsyncs and two messages, after which the winner sends its
@@ -41,5 +43,6 @@ export function quorumConnected(self: NodeId, conf: Conf, isUp: (id: NodeId) => 
   const hasQuorum = (voters: readonly NodeId[]) =>
     voters.length === 0 ||
     voters.filter((id) => id === self || isUp(id)).length * 2 > voters.length;
+  // During a joint configuration change, the old voters need a quorum too.
   return hasQuorum(conf.voters) && hasQuorum(conf.outgoing);
 }

@@ -22,6 +22,7 @@ export function allows(
   chosen: readonly Chosen[],
   next: Chosen,
 ): boolean {
+  // A subrequest is named "request/subrequest". The constraints of its request apply to it too.
   const appliesTo = ({ request }: Chosen) =>
     requests.length === 0 ||
     requests.includes(request) ||

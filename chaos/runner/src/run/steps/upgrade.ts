@@ -15,6 +15,7 @@ export async function runUpgrade(source: string, deps: StepDeps): Promise<RunRes
     return { message: `upgraded to ${(await control.status()).distribution}`, atMs: clock.now() };
   };
 
+  // This only announces the upgrade to the measurements, as if it were a fault. It is run below.
   const target = { id: WHAT, what: WHAT, hits: NOTHING_HIT, predicate: "began its upgrade" };
   const watched = await deps.onInjection({ ...target, kind: "once", run });
   watched.injected(clock.now());

@@ -41,6 +41,7 @@ interface GoFunction {
   run(...values: any[]): unknown;
 }
 
+/** `and`, `or` and `call` only have their signatures here. `callFunction` implements them. */
 const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   and: { parameters: ["value"], more: "value", run: () => undefined },
   or: { parameters: ["value"], more: "value", run: () => undefined },

@@ -141,8 +141,10 @@ async function serve(
     return { code: 200 };
   } catch (error) {
     let isBug = error instanceof RangeError;
+    // `toStatus` logs the errors that it doesn't expect.
     const log: Logger = { ...silentLogger, error: () => void (isBug = true) };
     const status = toStatus(error, log);
+    // The rendered status and the warnings below are discarded: only their cost matters.
     renderStatus(status, undefined);
     return { code: status.code, ...(isBug ? { bug: (error as Error).stack!.slice(0, 500) } : {}) };
   } finally {
@@ -163,6 +165,7 @@ interface MeasureOptions {
   validationThread?: ValidationThread;
 }
 
+/** Serves the requests of an input on a new server, and returns the cost of the last one. */
 export async function measure(
   { build }: Input,
   sizeBytes: number,
@@ -180,6 +183,7 @@ export async function measure(
   let blockMs = 0;
   let next: NodeJS.Immediate | undefined;
 
+  // Runs in every turn of the event loop. The longest gap between two turns is `blockMs`.
   const onTick = () => {
     const nowMs = cpuTimeMs();
     blockMs = Math.max(blockMs, nowMs - tickMs);
@@ -190,6 +194,7 @@ export async function measure(
   onTick();
   const outcome = await serve(ctx, request, body);
   clearImmediate(next);
+  // One more tick accounts for the time since the last turn.
   onTick();
   clearImmediate(next);
 
