@@ -140,7 +140,10 @@ export class LazyObject extends MapValue {
     if (typeof key !== "string") return undefined;
     let value = this.known.get(key);
     const make = this.fields.get(key);
-    if (value === undefined && make) this.known.set(key, (value = make()));
+    if (value === undefined && make) {
+      value = make();
+      this.known.set(key, value);
+    }
     return value;
   }
   override keys(): Iterable<Value> {
@@ -189,6 +192,7 @@ function countJson(json: unknown, evaluation: Evaluation): void {
 export function toJson(value: Value): unknown {
   // Wrapped JSON is returned as it is, at no cost.
   if (!(value instanceof JsonList || value instanceof JsonMap)) {
+    // Only the evaluation's limit on work matters here, so it needs no variables and no budget.
     countWork(value, new Evaluation([], 0));
   }
   return convert(value);

@@ -29,22 +29,23 @@ const QUOTED = /`([a-zA-Z0-9_.\-/ ]+)`/y;
 const STRING = /(?:[rR]?[bB]?|[bB][rR])(?:"""|'''|"|')/y;
 const OPERATOR = /\.\?|\[\?|&&|\|\||==|!=|<=|>=|[-+*/%<>!?:.,()[\]{}]/y;
 const KEYWORDS = new Map<string, Value>(Object.entries({ true: true, false: false, null: null }));
-const MAX_INT = 2n ** 63n;
-const MAX_UINT = 2n ** 64n;
+const MAX_INT_MAGNITUDE = 2n ** 63n;
+const UINT_LIMIT = 2n ** 64n;
 
 /** Skips unrecognized input and reports it in `issues`. */
 export function tokenize(text: string, issues: Issue[]): Token[] {
   const tokens: Token[] = [];
   let at = 0;
 
-  const take = (pattern: RegExp): RegExpExecArray | null => {
+  const matchHere = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
     return pattern.exec(text);
   };
   const reject = (message: string, where: number): never => {
     throw new CompileError(text, [{ at: where, message }]);
   };
-  const fail = (message: string, where: number): never => reject(`Syntax error: ${message}`, where);
+  const failSyntax = (message: string, where: number): never =>
+    reject(`Syntax error: ${message}`, where);
   const skip = (end: number) => {
     issues.push({
       at,
@@ -55,18 +56,13 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
 
   while (at < text.length) {
     const start = at;
-    let found = take(SPACE);
+    let found = matchHere(SPACE);
     if (found) {
       at += found[0].length;
-    } else if ((found = take(STRING))) {
+    } else if ((found = matchHere(STRING))) {
       const quote = found[0].replace(/^[rb]*/i, "");
-      const { value, end } = stringLiteral(
-        text,
-        start,
-        found[0].slice(0, -quote.length),
-        quote,
-        fail,
-      );
+      const prefix = found[0].slice(0, -quote.length);
+      const { value, end } = scanStringLiteral(text, start, prefix, quote, failSyntax);
       if (value === undefined) {
         skip(end);
       } else {
@@ -74,7 +70,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
         tokens.push({ kind: "const", text: text.slice(start, end), at: start, value });
       }
     } else if (
-      (found = take(NUMBER)) &&
+      (found = matchHere(NUMBER)) &&
       !(found[0].startsWith(".") && tokens.at(-1)?.kind === "ident")
     ) {
       at += found[0].length;
@@ -84,7 +80,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
         at: start,
         value: parseNumber(found[0], reject, start),
       });
-    } else if ((found = take(IDENT))) {
+    } else if ((found = matchHere(IDENT))) {
       at += found[0].length;
       const word = found[0];
       const keyword = KEYWORDS.get(word);
@@ -95,10 +91,10 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       } else {
         tokens.push({ kind: "ident", text: word, at: start });
       }
-    } else if ((found = take(QUOTED))) {
+    } else if ((found = matchHere(QUOTED))) {
       at += found[0].length;
       tokens.push({ kind: "quoted", text: found[0].slice(1, -1), at: start });
-    } else if ((found = take(OPERATOR))) {
+    } else if ((found = matchHere(OPERATOR))) {
       at += found[0].length;
       tokens.push({ kind: "op", text: found[0], at: start });
     } else if ("=&|".includes(text.charAt(at))) {
@@ -120,18 +116,18 @@ function parseNumber(
 ): Value {
   if (/[uU]$/.test(literal)) {
     const value = BigInt(literal.slice(0, -1));
-    return value < MAX_UINT ? new Uint(value) : fail("invalid uint literal", at);
+    return value < UINT_LIMIT ? new Uint(value) : fail("invalid uint literal", at);
   }
   if (/^0[xX]/.test(literal) || /^\d+$/.test(literal)) {
     const value = BigInt(literal);
     // 2^63 is accepted here, because it is valid after a minus. The parser checks this.
-    return value <= MAX_INT ? value : fail("invalid int literal", at);
+    return value <= MAX_INT_MAGNITUDE ? value : fail("invalid int literal", at);
   }
   return Number.isFinite(Number(literal)) ? Number(literal) : fail("invalid double literal", at);
 }
 
 /** Returns no value if the literal is unterminated. */
-function stringLiteral(
+function scanStringLiteral(
   text: string,
   start: number,
   prefix: string,

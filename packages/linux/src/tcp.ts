@@ -22,6 +22,19 @@ const AF_INET6 = 10;
 const TCP_CLOSE = 7;
 const MAX_TTL = 255;
 
+/** The byte offsets of fields in `struct tcp_info`, without their prefix `tcpi_`. */
+const TCP_INFO_OFFSETS = {
+  state: 0,
+  retransmits: 2,
+  probes: 3,
+  unacked: 24,
+  lastAckRecv: 56,
+  rtt: 68,
+  notsentBytes: 144,
+};
+/** The size of `struct tcp_info` up to the end of the last field above. */
+const TCP_INFO_BYTES = 148;
+
 /** Sets an option whose value is an integer; see setsockopt(2). */
 export function setSocketOption(fd: number, name: keyof typeof OPTIONS, value: number): void {
   setsockopt(fd, ...OPTIONS[name], Int32Array.of(value), Int32Array.BYTES_PER_ELEMENT);
@@ -38,7 +51,8 @@ function getSocketOption(fd: number, name: keyof typeof OPTIONS, bytes: number):
  * does so by demanding a TTL that no routed packet has (RFC 5082).
  */
 export function setDropIncoming(fd: number, drop: boolean): void {
-  const isIPv6 = getSocketOption(fd, "SO_DOMAIN", 4).readInt32LE() === AF_INET6;
+  const domain = getSocketOption(fd, "SO_DOMAIN", Int32Array.BYTES_PER_ELEMENT).readInt32LE();
+  const isIPv6 = domain === AF_INET6;
   setSocketOption(fd, isIPv6 ? "IPV6_MINHOPCOUNT" : "IP_MINTTL", drop ? MAX_TTL : 0);
 }
 
@@ -54,12 +68,13 @@ export interface TcpInfo {
 
 /** Reads some fields of a socket's `struct tcp_info`. */
 export function getTcpInfo(fd: number): TcpInfo {
-  const info = getSocketOption(fd, "TCP_INFO", 148);
+  const info = getSocketOption(fd, "TCP_INFO", TCP_INFO_BYTES);
+  const { state, retransmits, probes, unacked, lastAckRecv, rtt, notsentBytes } = TCP_INFO_OFFSETS;
   return {
-    isClosed: info.readUInt8(0) === TCP_CLOSE,
-    unanswered: Math.max(info.readUInt8(2), info.readUInt8(3)), // retransmits, probes
-    hasPendingData: info.readUInt32LE(24) + info.readUInt32LE(144) > 0, // unacked, notsent_bytes
-    sinceLastAckMs: info.readUInt32LE(56),
-    roundTripMs: info.readUInt32LE(68) / 1000,
+    isClosed: info.readUInt8(state) === TCP_CLOSE,
+    unanswered: Math.max(info.readUInt8(retransmits), info.readUInt8(probes)),
+    hasPendingData: info.readUInt32LE(unacked) + info.readUInt32LE(notsentBytes) > 0,
+    sinceLastAckMs: info.readUInt32LE(lastAckRecv),
+    roundTripMs: info.readUInt32LE(rtt) / 1000, // the kernel reports microseconds
   };
 }

@@ -36,7 +36,7 @@ export async function createKubelet(
 
   const deps = { ...baseDeps, metrics, runtime, host };
   const kubelet = new Kubelet(deps, config);
-  metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
+  metrics.observe(() => countPodsAndContainers(kubelet.components.workerDeps.podCache.known()));
 
   const { server } = config;
   const healthz =
@@ -54,9 +54,10 @@ export async function createKubelet(
         baseDeps.zPages,
       ),
     );
-  const node = server.port >= 0 ? await serve() : undefined;
+  // A port of -1 turns the server off, and 0 lets the system choose one.
+  const nodeServer = server.port >= 0 ? await serve() : undefined;
 
-  kubelet.start(node?.port ?? 0);
+  kubelet.start(nodeServer?.port ?? 0);
   const podResources = startPodResources(kubelet.components, config.rootDirectory).catch(
     (error) => {
       baseDeps.log.error("could not start the pod resources server", { error: formatError(error) });
@@ -67,18 +68,19 @@ export async function createKubelet(
   return {
     kubelet,
     metrics,
-    port: node?.port ?? 0,
+    port: nodeServer?.port ?? 0,
     async stop() {
       await (await podResources)?.stop();
       await kubelet.stop();
       healthz?.close();
-      await node?.stop();
+      await nodeServer?.stop();
       deps.runtime.close();
     },
   };
 }
 
-function running(pods: readonly ObservedPod[]): {
+/** Counts the pods that have a ready sandbox, and all containers by their state. */
+function countPodsAndContainers(pods: readonly ObservedPod[]): {
   pods: number;
   containers: Record<string, number>;
 } {

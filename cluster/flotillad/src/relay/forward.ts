@@ -43,7 +43,8 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
  * in turn instead.
  */
 function dialFromNextPort(clock: Clock, host: string, port: number): Promise<Socket> {
-  const localPort = SOURCE_PORTS.first + (connectionCount++ % SOURCE_PORTS.count);
+  const localPort = SOURCE_PORTS.first + (connectionCount % SOURCE_PORTS.count);
+  connectionCount++;
   return dial(clock, host, port, DIAL_TIMEOUT_MS, localPort).catch((error) => {
     if (!hasErrorCode(error, "EADDRINUSE", "EADDRNOTAVAIL")) throw error;
     return dial(clock, host, port, DIAL_TIMEOUT_MS);
@@ -62,13 +63,11 @@ function readLine(client: Socket): Promise<string | undefined> {
     const closed = () => done();
 
     const read = () => {
-      for (
-        let chunk = client.read() as Buffer | null;
-        chunk;
-        chunk = client.read() as Buffer | null
-      ) {
+      for (;;) {
+        const chunk = client.read() as Buffer | null;
+        if (!chunk) return;
         received = Buffer.concat([received, chunk]);
-        const at = received.indexOf(10);
+        const at = received.indexOf("\n");
         if (at >= 0) {
           if (at + 1 < received.length) client.unshift(received.subarray(at + 1));
           return done(received.subarray(0, at).toString("utf8"));

@@ -20,15 +20,14 @@ export function initiatingSite({
     "sec-fetch-mode": mode = "navigate",
     "sec-fetch-dest": destination = "document",
   } = headers;
-  if (
+  const isNavigation =
     /^(GET|HEAD)$/.test(method) &&
     !upgrade &&
     !origin &&
     mode === "navigate" &&
-    destination === "document"
-  ) {
-    return undefined;
-  }
+    destination === "document";
+  if (isNavigation) return undefined;
+
   const from = origin ?? referer;
   if (from === undefined) return headers["sec-fetch-site"] === "cross-site" ? "" : undefined;
   // Local files and sandboxed frames have the origin "null", which has no host.

@@ -19,11 +19,11 @@ export const collectFieldPaths = (shape: Shape, value: unknown): FieldSet =>
 function childFields(shape: Shape, value: unknown, isMember: boolean): FieldSet | undefined {
   if (isAtomic(shape, value)) return {};
 
-  let parts: FieldSet | undefined;
-  const add = (element: string, below: FieldSet = {}) => {
-    parts ??= isMember ? { [SELF]: {} } : {};
+  let fields: FieldSet | undefined;
+  const add = (element: string, subtree: FieldSet = {}) => {
+    fields ??= isMember ? { [SELF]: {} } : {};
     // Items with the same key count as a single value.
-    parts[element] = parts[element] === undefined ? below : {};
+    fields[element] = fields[element] === undefined ? subtree : {};
   };
 
   if (Array.isArray(value)) {
@@ -32,15 +32,16 @@ function childFields(shape: Shape, value: unknown, isMember: boolean): FieldSet 
     }
   } else if (isObject(value)) {
     for (const name of Object.keys(value)) {
-      const member = memberShape(shape, name);
-      if (!member) continue;
+      const innerShape = memberShape(shape, name);
+      if (!innerShape) continue;
       const inner = value[name];
       // A field that the schema declares is owned only through its children, unless it is null or
       // an empty object. An entry of a map is always owned itself.
-      const itself = !isNamed(shape, name) || inner === null || (isObject(inner) && isEmpty(inner));
-      const below = childFields(member, inner, itself);
-      if (itself || below !== undefined) add(`f:${name}`, below);
+      const isOwnedItself =
+        !isNamed(shape, name) || inner === null || (isObject(inner) && isEmpty(inner));
+      const subtree = childFields(innerShape, inner, isOwnedItself);
+      if (isOwnedItself || subtree !== undefined) add(`f:${name}`, subtree);
     }
   }
-  return parts;
+  return fields;
 }

@@ -51,7 +51,7 @@ export const expose = command({
     const { flags, server, namespace, context } = call;
     const report = await resultPrinter(call, "given");
     await forEach(await findTargets(call, call.args), async (found) => {
-      const generated = overridden(serviceFor(found, flags), flags.overrides);
+      const generated = overridden(buildService(found, flags), flags.overrides);
       if (flags["dry-run"] === "client") {
         const { name, ...rest } = generated.metadata;
         return report(
@@ -130,7 +130,7 @@ function equalityLabels({
   return matchLabels;
 }
 
-function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
+function buildService({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
   const exposable = EXPOSABLE[kind.kind];
   if (!exposable) {
     throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
@@ -140,18 +140,18 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
   const declared = (exposable.containers(object["spec"]) ?? []).flatMap(
     ({ ports = [] }) => ports ?? [],
   );
-  const numbers =
+  const portNumbers =
     flags.port === ""
       ? [...new Set(declared.map(({ containerPort }) => String(containerPort)))]
       : flags.port.split(",");
-  if (numbers.length === 0 && flags["cluster-ip"] !== "None") {
+  if (portNumbers.length === 0 && flags["cluster-ip"] !== "None") {
     throw new CommandError("couldn't find port via --port flag or introspection");
   }
 
   const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
-    ports: numbers.flatMap((number, at) =>
-      buildPorts(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags),
+    ports: portNumbers.flatMap((number, at) =>
+      buildPorts(number, portNumbers.length > 1 ? `port-${at + 1}` : "", declared, flags),
     ),
     selector,
     ...(flags["cluster-ip"] === "" ? {} : { clusterIP: flags["cluster-ip"] }),
@@ -159,7 +159,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
     ...(flags["external-ip"] === "" ? {} : { externalIPs: [flags["external-ip"]] }),
     ...(flags["session-affinity"] === ""
       ? {}
-      : { sessionAffinity: affinity(flags["session-affinity"]) }),
+      : { sessionAffinity: parseAffinity(flags["session-affinity"]) }),
     ...(flags.type === "LoadBalancer" && flags["load-balancer-ip"] !== ""
       ? { loadBalancerIP: flags["load-balancer-ip"] }
       : {}),
@@ -191,8 +191,7 @@ function buildPorts(
     throw new CommandError(`strconv.Atoi: parsing ${JSON.stringify(number)}: invalid syntax`);
   }
   const port = Number(number);
-  const target = flags["target-port"];
-  const targetPort = target === "" ? port : /^\d+$/.test(target) ? Number(target) : target;
+  const targetPort = parseTargetPort(flags["target-port"]) ?? port;
   const known = declared
     .filter(({ containerPort }) => containerPort === port)
     .map(({ protocol }) => protocol || "TCP");
@@ -210,7 +209,13 @@ function buildPorts(
   }));
 }
 
-function affinity(value: string): string {
+/** Returns the port's number or name, or undefined if the flag is empty. */
+function parseTargetPort(value: string): number | string | undefined {
+  if (value === "") return undefined;
+  return /^\d+$/.test(value) ? Number(value) : value;
+}
+
+function parseAffinity(value: string): string {
   if (value === "None" || value === "ClientIP") return value;
   throw new CommandError(`unknown session affinity: ${value}`);
 }

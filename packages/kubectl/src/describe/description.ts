@@ -31,8 +31,10 @@ export class Description {
 
   /** Adds a title with several values, each on a line of its own. */
   values(title: string, values: readonly string[], indent = ""): void {
-    for (const [at, value] of (values.length === 0 ? ["<none>"] : values).entries()) {
-      this.text += escapeTerminal(`${at === 0 ? `${indent}${title}:` : indent}\t${value}\n`);
+    const shown = values.length === 0 ? ["<none>"] : values;
+    for (const [index, value] of shown.entries()) {
+      const heading = index === 0 ? `${title}:` : "";
+      this.text += escapeTerminal(`${indent}${heading}\t${value}\n`);
     }
   }
 
@@ -46,9 +48,8 @@ export class Description {
       .sort(([a], [b]) => (a < b ? -1 : 1));
     const values = shown.flatMap(([key, raw]) => {
       const value = raw.replace(/\n$/, "");
-      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) {
-        return [`${key}: ${value}`];
-      }
+      const oneLine = `${key}: ${value}`;
+      if (oneLine.length <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) return [oneLine];
       return [
         `${key}:`,
         ...value.split("\n").map((line) => `  ${truncate(line, MAX_ANNOTATION_LENGTH - 2)}`),
@@ -85,14 +86,19 @@ export const truncate = (text: string, maxLength: number): string =>
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+/** Go's zero time, the beginning of the year 1. */
+const GO_ZERO_TIME_MS = -62_135_596_800_000;
 
 /** Formats a time as in RFC 1123, such as "Mon, 02 Jan 2006 15:04:05 +0000". */
 export function longTime(time: string | null | undefined): string {
-  // Go's zero time is the beginning of the year 1
-  const date = new Date(time ? Date.parse(time) : -62_135_596_800_000);
-  const two = (number: number) => String(number).padStart(2, "0");
-  const day = `${DAYS[date.getUTCDay()]}, ${two(date.getUTCDate())} ${MONTHS[date.getUTCMonth()]} ${String(date.getUTCFullYear()).padStart(4, "0")}`;
-  return `${day} ${two(date.getUTCHours())}:${two(date.getUTCMinutes())}:${two(date.getUTCSeconds())} +0000`;
+  const date = new Date(time ? Date.parse(time) : GO_ZERO_TIME_MS);
+  const twoDigits = (number: number) => String(number).padStart(2, "0");
+  const weekday = DAYS[date.getUTCDay()];
+  const day = twoDigits(date.getUTCDate());
+  const month = MONTHS[date.getUTCMonth()];
+  const year = String(date.getUTCFullYear()).padStart(4, "0");
+  const clock = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(twoDigits);
+  return `${weekday}, ${day} ${month} ${year} ${clock.join(":")} +0000`;
 }
 
 export const yesNo = (value: boolean | undefined): string => (value ? "True" : "False");

@@ -35,19 +35,20 @@ export async function runRemote(
   { env, server }: Pick<Call, "env" | "server">,
   { path, query, command, stdin, detachKeys }: RemoteOptions,
 ): Promise<void> {
+  // `command` is repeated once per argument, so it goes into the path instead of `query`.
   const parameters = new URLSearchParams();
   for (const arg of command) parameters.append("command", arg);
-  const repeated = command.length > 0 ? `?${parameters}` : "";
+  const commandQuery = command.length > 0 ? `?${parameters}` : "";
   const channel = await server.upgrade(
-    path + repeated,
+    path + commandQuery,
     { ...query, stdin: stdin || undefined, stdout: true, stderr: true },
     PROTOCOLS,
   );
 
   const stop = () => channel.close();
   env.signal.addEventListener("abort", stop);
-  const release = stdin && query["tty"] ? env.terminal?.enterRawMode() : undefined;
-  const keys = release && detachKeys ? untilDetached(env.stdin, detachKeys, stop) : env.stdin;
+  const leaveRawMode = stdin && query["tty"] ? env.terminal?.enterRawMode() : undefined;
+  const keys = leaveRawMode && detachKeys ? untilDetached(env.stdin, detachKeys, stop) : env.stdin;
   if (stdin) void sendInput(keys, channel);
 
   let result: Status | undefined;
@@ -64,10 +65,10 @@ export async function runRemote(
     }
   } finally {
     env.signal.removeEventListener("abort", stop);
-    release?.();
+    leaveRawMode?.();
     channel.close();
   }
-  if (result?.status === "Failure") throw failure(result);
+  if (result?.status === "Failure") throw toCommandError(result);
 }
 
 /**
@@ -105,7 +106,7 @@ async function sendInput(
   channel.send(Uint8Array.from([CLOSE, STDIN]));
 }
 
-function failure({ message = "", details }: Status): CommandError {
+function toCommandError({ message = "", details }: Status): CommandError {
   const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
   return code === undefined
     ? new CommandError(message)

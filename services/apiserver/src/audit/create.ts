@@ -42,16 +42,18 @@ export function createAudit(
 ): Audit | undefined {
   if (policy === undefined || !(log || webhook)) return undefined;
   const auditMetrics = new AuditMetrics(metrics);
-  const lost = reportLosses(deps.clock, deps.log, auditMetrics);
+  const reportLoss = reportLosses(deps.clock, deps.log, auditMetrics);
   const parsed = parseAuditPolicy(policy);
-  const backends = [
-    ...(log
-      ? [createBackend(deps, logSink(new LogFile(deps.clock, log, deps.log)), log, lost)]
-      : []),
-    ...(webhook
-      ? [createBackend(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)]
-      : []),
-  ];
+
+  const backends: AuditBackend[] = [];
+  if (log) {
+    const sink = logSink(new LogFile(deps.clock, log, deps.log));
+    backends.push(createBackend(deps, sink, log, reportLoss));
+  }
+  if (webhook) {
+    const sink = new WebhookSink(deps, webhook.target, webhook);
+    backends.push(createBackend(deps, sink, webhook, reportLoss));
+  }
   return new Audit({ clock: deps.clock, metrics: auditMetrics, definitions }, parsed, backends);
 }
 
@@ -59,10 +61,10 @@ function createBackend(
   { clock }: BaseDeps,
   sink: Sink,
   { mode, batch, truncate }: Delivery,
-  lost: ReportLoss,
+  reportLoss: ReportLoss,
 ): AuditBackend {
-  const to = truncate ? truncating(sink, truncate, lost) : sink;
+  const destination = truncate ? truncating(sink, truncate, reportLoss) : sink;
   return mode === "batch"
-    ? new BufferedBackend(clock, to, batch, lost)
-    : blockingBackend(to, mode === "blocking-strict", lost);
+    ? new BufferedBackend(clock, destination, batch, reportLoss)
+    : blockingBackend(destination, mode === "blocking-strict", reportLoss);
 }

@@ -14,14 +14,14 @@ export interface FailurePolicyMatch {
 /** Applies a Job's podFailurePolicy to a failed pod. The first matching rule decides (KEP-3329). */
 export function matchPodFailurePolicy(job: Job, pod: Pod): FailurePolicyMatch {
   for (const [index, rule] of (job.spec?.podFailurePolicy?.rules ?? []).entries()) {
-    const what = matches(rule, pod);
-    if (what === undefined) continue;
+    const match = describeMatch(rule, pod);
+    if (match === undefined) continue;
     const { action } = rule;
     return {
       action,
       counts: action !== "Ignore",
       ...(action === "FailJob"
-        ? { failsJob: `${what} matching FailJob rule at index ${index}` }
+        ? { failsJob: `${match} matching FailJob rule at index ${index}` }
         : {}),
     };
   }
@@ -29,16 +29,15 @@ export function matchPodFailurePolicy(job: Job, pod: Pod): FailurePolicyMatch {
 }
 
 /** Returns a message that says how the pod matches the rule, or undefined if it doesn't. */
-function matches(rule: Rule, pod: Pod): string | undefined {
+function describeMatch(rule: Rule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {
     const container =
-      failedContainer(pod.status?.containerStatuses, rule.onExitCodes) ??
-      failedContainer(pod.status?.initContainerStatuses, rule.onExitCodes);
-    return (
-      container &&
-      `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`
-    );
+      findFailedContainer(pod.status?.containerStatuses, rule.onExitCodes) ??
+      findFailedContainer(pod.status?.initContainerStatuses, rule.onExitCodes);
+    if (!container) return undefined;
+    const exitCode = container.state?.terminated?.exitCode;
+    return `Container ${container.name} for pod ${name} failed with exit code ${exitCode}`;
   }
   const patterns = rule.onPodConditions ?? [];
   const condition = pod.status?.conditions?.find(({ type, status }) =>
@@ -47,16 +46,14 @@ function matches(rule: Rule, pod: Pod): string | undefined {
   return condition && `Pod ${name} has condition ${condition.type}`;
 }
 
-function failedContainer(
+function findFailedContainer(
   statuses: ContainerStatus[] | undefined,
   { containerName, operator, values }: ExitCodes,
 ): ContainerStatus | undefined {
   return statuses?.find(({ name, state }) => {
     const code = state?.terminated?.exitCode ?? 0;
-    return (
-      code !== 0 &&
-      (containerName === undefined || containerName === name) &&
-      values.includes(code) === (operator === "In")
-    );
+    if (code === 0) return false;
+    if (containerName !== undefined && containerName !== name) return false;
+    return operator === "In" ? values.includes(code) : !values.includes(code);
   });
 }

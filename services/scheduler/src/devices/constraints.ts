@@ -32,11 +32,9 @@ export function allows(
   assert(name !== undefined, "validation requires matchAttribute or distinctAttribute");
   const value = getAttributeKey(next.pooled, name);
   if (value === undefined) return false;
-  return chosen
-    .filter(appliesTo)
-    .every(
-      ({ pooled }) => (getAttributeKey(pooled, name) === value) === (matchAttribute !== undefined),
-    );
+  const others = chosen.filter(appliesTo);
+  const hasSameValue = ({ pooled }: Chosen) => getAttributeKey(pooled, name) === value;
+  return matchAttribute === undefined ? !others.some(hasSameValue) : others.every(hasSameValue);
 }
 
 /**

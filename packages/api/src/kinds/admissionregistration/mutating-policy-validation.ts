@@ -49,9 +49,8 @@ function validateOperations(
   field: string,
   errors: FieldErrors,
 ): void {
-  for (const operation of (match?.resourceRules ?? []).flatMap(
-    ({ operations = [] }) => operations,
-  )) {
+  const rules = match?.resourceRules ?? [];
+  for (const operation of rules.flatMap(({ operations = [] }) => operations)) {
     if (!OPERATIONS.includes(operation)) {
       errors.notSupported(`${field}.resourceRules.operations`, operation, OPERATIONS);
     }

@@ -57,9 +57,9 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
     run: (...values) => `${values.map((value) => sprint([value])).join(" ")}\n`,
   },
   printf: { parameters: ["string"], more: "any", run: printf },
-  html: { parameters: [], more: "any", run: (...values) => escapedHtml(textOfAll(values)) },
-  js: { parameters: [], more: "any", run: (...values) => escapedJs(textOfAll(values)) },
-  urlquery: { parameters: [], more: "any", run: (...values) => escapedQuery(textOfAll(values)) },
+  html: { parameters: [], more: "any", run: (...values) => escapeHtml(textOfAll(values)) },
+  js: { parameters: [], more: "any", run: (...values) => escapeJs(textOfAll(values)) },
+  urlquery: { parameters: [], more: "any", run: (...values) => escapeQuery(textOfAll(values)) },
   eq: { parameters: ["value"], more: "value", run: equal },
   ne: { parameters: ["value", "value"], run: (a, b) => !equal(a, b) },
   lt: { parameters: ["value", "value"], run: less },
@@ -67,7 +67,7 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   gt: { parameters: ["value", "value"], run: (a, b) => !less(a, b) && !equal(a, b) },
   ge: { parameters: ["value", "value"], run: (a, b) => !less(a, b) },
   exists: { parameters: ["any"], more: "any", run: exists },
-  base64decode: { parameters: ["string"], run: decoded },
+  base64decode: { parameters: ["string"], run: decodeBase64 },
 };
 
 export const isFunction = (name: string): boolean => Object.hasOwn(FUNCTIONS, name);
@@ -85,17 +85,17 @@ export function callFunction(
   const { parameters, more, run } = FUNCTIONS[name]!; // the parser rejects unknown functions
   const count = given.length + (last ? 1 : 0);
   if (more ? count < parameters.length : count !== parameters.length) {
-    const requested = more
+    const wantAndGot = more
       ? `at least ${parameters.length} got ${given.length}`
       : `${parameters.length} got ${count}`;
-    throw errors.error(`wrong number of args for ${name}: want ${requested}`);
+    throw errors.error(`wrong number of args for ${name}: want ${wantAndGot}`);
   }
   const typeAt = (at: number): Parameter => parameters[at] ?? more!;
-  if (name === "and" || name === "or") return firstThat(name === "or", given, last);
+  if (name === "and" || name === "or") return shortCircuit(name, given, last);
   const values = given.map((argument, at) => convertArgument(argument, typeAt(at), errors));
-  if (last) values.push(converted(last, typeAt(given.length), errors));
+  if (last) values.push(convertValue(last, typeAt(given.length), errors));
   if (name === "call") {
-    throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
+    throw errors.failed(describeUncallable(values[0], given[0]?.text ?? sprint([values[0]])));
   }
   try {
     const data = run(...values);
@@ -109,16 +109,21 @@ export function callFunction(
  * Implements `and` and `or`. `and` returns the first value that is false, `or` the first that is
  * true, and both the last one if there is none.
  */
-function firstThat(requested: boolean, given: readonly Argument[], last: Value | undefined): Value {
+function shortCircuit(
+  name: "and" | "or",
+  given: readonly Argument[],
+  last: Value | undefined,
+): Value {
   let value: Value = { data: undefined, isMember: false };
   for (const argument of given) {
     value = argument.read();
-    if (isTrue(value.data) === requested) return value;
+    const isDecisive = name === "or" ? isTrue(value.data) : !isTrue(value.data);
+    if (isDecisive) return value;
   }
   return last ?? value;
 }
 
-const uncallable = (value: unknown, text: string): string =>
+const describeUncallable = (value: unknown, text: string): string =>
   value === undefined || value === null
     ? "call of nil"
     : `non-function ${text} of type ${getGoType(value)}`;
@@ -129,10 +134,11 @@ function convertArgument(argument: Argument, type: Parameter, errors: CallErrors
   if (type === "string" && argument.isConstant && typeof value.data !== "string") {
     throw errors.error(`expected string; found ${argument.text}`);
   }
-  return argument.isNil ? (type === "any" ? null : undefined) : converted(value, type, errors);
+  if (argument.isNil) return type === "any" ? null : undefined;
+  return convertValue(value, type, errors);
 }
 
-function converted({ data }: Value, type: Parameter, errors: CallErrors): unknown {
+function convertValue({ data }: Value, type: Parameter, errors: CallErrors): unknown {
   if (type === "any") return data ?? null;
   if (type === "value" || typeof data === "string") return data;
   throw errors.error(
@@ -260,11 +266,11 @@ function equal(value: unknown, ...others: unknown[]): boolean {
       throw new FunctionError(printf("non-comparable type %s: %v", other, getGoType(other)));
     }
 
-    return plain(value) === plain(other);
+    return unwrapNumber(value) === unwrapNumber(other);
   });
 }
 
-const plain = (value: unknown): unknown => toGoNumber(value)?.value ?? value;
+const unwrapNumber = (value: unknown): unknown => toGoNumber(value)?.value ?? value;
 
 function less(value: unknown, other: unknown): boolean {
   const kind = comparableKind(value);
@@ -278,7 +284,7 @@ function less(value: unknown, other: unknown): boolean {
     );
   }
   if (kind === "boolean") throw new FunctionError("invalid type for comparison");
-  return (plain(value) as number) < (plain(other) as number);
+  return (unwrapNumber(value) as number) < (unwrapNumber(other) as number);
 }
 
 /** Returns whether a path of keys and indexes exists. */
@@ -306,14 +312,14 @@ function exists(value: unknown, ...path: unknown[]): boolean {
   return found !== null && found !== undefined;
 }
 
-function decoded(text: string): string {
+function decodeBase64(text: string): string {
   const clean = text.replace(/[\r\n]/g, "");
-  const wrong = clean.search(/[^A-Za-z0-9+/]/);
-  const padded = /^[A-Za-z0-9+/]*={0,2}$/.test(clean) && clean.length % 4 === 0;
-  if (!padded) {
-    throw new FunctionError(
-      `base64 decode failed: illegal base64 data at input byte ${wrong < 0 ? clean.length - (clean.length % 4) : wrong}`,
-    );
+  const isValid = /^[A-Za-z0-9+/]*={0,2}$/.test(clean) && clean.length % 4 === 0;
+  if (!isValid) {
+    const firstIllegal = clean.search(/[^A-Za-z0-9+/]/);
+    const lastGroupStart = clean.length - (clean.length % 4);
+    const offset = firstIllegal < 0 ? lastGroupStart : firstIllegal;
+    throw new FunctionError(`base64 decode failed: illegal base64 data at input byte ${offset}`);
   }
   return new TextDecoder().decode(fromBase64(clean));
 }
@@ -329,16 +335,16 @@ const HTML: Record<string, string> = {
   "<": "&lt;",
   ">": "&gt;",
 };
-const escapedHtml = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);
 
 const hex = (code: number): string => code.toString(16).toUpperCase().padStart(4, "0");
-const escapedJs = (text: string): string =>
+const escapeJs = (text: string): string =>
   text
     .replace(/[\\'"]/g, "\\$&")
     .replace(/[<>&=\x00-\x1f\x7f-\xa0\u2028\u2029]/g, (char) => `\\u${hex(char.charCodeAt(0))}`);
 
-const escapedQuery = (text: string): string =>
+const escapeQuery = (text: string): string =>
   encodeURIComponent(text)
     .replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)
     .replaceAll("%20", "+");

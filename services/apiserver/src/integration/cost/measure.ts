@@ -40,6 +40,7 @@ export interface Cost {
 
 /** etcd's default limit. */
 const MAX_STORED_BYTES = 1.5 * 1024 * 1024;
+const MAX_STACK_LENGTH = 500;
 
 /**
  * The custom resource Thing has a free-form `spec`, and a `checked` field with a schema and rules.
@@ -146,7 +147,8 @@ async function serve(
     const status = toStatus(error, log);
     // The rendered status and the warnings below are discarded: only their cost matters.
     renderStatus(status, undefined);
-    return { code: status.code, ...(isBug ? { bug: (error as Error).stack!.slice(0, 500) } : {}) };
+    if (!isBug) return { code: status.code };
+    return { code: status.code, bug: (error as Error).stack!.slice(0, MAX_STACK_LENGTH) };
   } finally {
     warningHeaders(call.warnings);
   }
