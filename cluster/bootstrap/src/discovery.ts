@@ -41,7 +41,7 @@ export async function discover(
 ): Promise<DiscoveredCluster> {
   checkHashes(discovery.hashes);
   const read = (tls: ClientConfig["tls"]) => clusterInfo(deps, discovery, tls);
-  const first = verified(await read({ insecureSkipVerify: true }), discovery.token);
+  const first = getVerifiedKubeconfig(await read({ insecureSkipVerify: true }), discovery.token);
   const found = parseCluster(first);
   if (discovery.hashes.length === 0) return found;
   const hash = caCertHash(found.ca);
@@ -109,7 +109,7 @@ async function clusterInfo(
 }
 
 /** Returns the kubeconfig in the ConfigMap if the token has signed it. */
-function verified({ data }: ConfigMap, token: BootstrapToken): string {
+function getVerifiedKubeconfig({ data }: ConfigMap, token: BootstrapToken): string {
   const kubeconfig = data?.["kubeconfig"];
   if (!kubeconfig) {
     throw new Error(

@@ -11,7 +11,9 @@ const byName =
 
 /** Returns an APIGroupDiscoveryList, which has all groups with their resources in one document. */
 export function aggregatedDiscovery(definitions: Definitions, root: "api" | "apis"): object {
-  const groups = definitions.groups().filter(({ group }) => (root === "api") === (group === ""));
+  // /api serves the core group, whose name is empty, and /apis serves all others.
+  const isUnderRoot = (group: string) => (root === "api" ? group === "" : group !== "");
+  const groups = definitions.groups().filter(({ group }) => isUnderRoot(group));
   return {
     kind: "APIGroupDiscoveryList",
     apiVersion: "apidiscovery.k8s.io/v2",

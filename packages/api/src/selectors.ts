@@ -143,7 +143,10 @@ const valueSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 function includes(values: readonly string[], value: string): boolean {
   if (values.length <= FEW_VALUES) return values.includes(value);
   let set = valueSets.get(values);
-  if (!set) valueSets.set(values, (set = new Set(values)));
+  if (!set) {
+    set = new Set(values);
+    valueSets.set(values, set);
+  }
   return set.has(value);
 }
 

@@ -33,5 +33,6 @@ export function framedTable(head: readonly string[], rows: readonly (readonly st
   const body = rows.map((row) =>
     line(zip(row, widths).map(([cell, width]) => cell.padStart(width))),
   );
-  return `${[separator, line(centered), separator, ...body, ...(rows.length > 0 ? [separator] : [])].join("\n")}\n`;
+  const footer = rows.length > 0 ? [separator] : [];
+  return `${[separator, line(centered), separator, ...body, ...footer].join("\n")}\n`;
 }

@@ -41,8 +41,8 @@ interface Loop {
 const APPEND_COST = 12;
 
 const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
-  all: (loop) => quantified(loop, "all"),
-  exists: (loop) => quantified(loop, "exists"),
+  all: (loop) => evaluateQuantifier(loop, "all"),
+  exists: (loop) => evaluateQuantifier(loop, "exists"),
   existsOne(loop) {
     let count = 0;
     each(loop, 1, (value) => {
@@ -61,12 +61,12 @@ const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
     });
     return new ArrayList(kept);
   },
-  map: (loop) => new ArrayList(collected(loop)),
-  transformList: (loop) => new ArrayList(collected(loop)),
+  map: (loop) => new ArrayList(collectResults(loop)),
+  transformList: (loop) => new ArrayList(collectResults(loop)),
   sortBy: (loop) =>
     sortedBy(
       loop.iterations.map(([item]) => item),
-      collected(loop),
+      collectResults(loop),
       loop.evaluation,
     ),
   transformMap(loop) {
@@ -84,13 +84,16 @@ const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
   },
 };
 
-function collected(loop: Loop): Value[] {
+function collectResults(loop: Loop): Value[] {
   const results: Value[] = [];
   each(loop, APPEND_COST, (value) => results.push(value));
   return results;
 }
 
-function quantified({ iterations, bind, body, evaluation }: Loop, macro: "all" | "exists"): Value {
+function evaluateQuantifier(
+  { iterations, bind, body, evaluation }: Loop,
+  macro: "all" | "exists",
+): Value {
   // The first true result decides `exists`, and the first false one decides `all`.
   const shortCircuit = macro === "exists";
   return logical(

@@ -151,7 +151,10 @@ function insert<T>(
 ): void {
   for (const value of values) {
     let members = entries.get(value);
-    if (!members) entries.set(value, (members = new Map()));
+    if (!members) {
+      members = new Map();
+      entries.set(value, members);
+    }
     members.set(key, object);
   }
 }

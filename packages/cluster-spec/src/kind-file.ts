@@ -184,7 +184,7 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
     // As in kubeadm, the first control plane node is initialized and configures the cluster. The
     // others join it.
     const applies = ({ kind }: KubeadmPatch) =>
-      (kind === "JoinConfiguration") !== (i === initIndex);
+      i === initIndex ? kind !== "JoinConfiguration" : kind === "JoinConfiguration";
     const own = parsePatches(node, `nodes[${i}].`, errors);
     for (const { kind } of own.filter((patch) => !applies(patch))) {
       notes.add(`As in kind, a patch of ${kind} has no effect on nodes[${i}]`);

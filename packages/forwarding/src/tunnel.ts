@@ -24,7 +24,7 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
         chunk = socket.read() as Buffer | null
       ) {
         received = Buffer.concat([received, chunk]);
-        const at = received.indexOf(10);
+        const at = received.indexOf("\n");
         if (at < 0 && received.length < MAX_RESPONSE_BYTES) continue;
         const response = received.subarray(0, at).toString("utf8");
         if (response !== "OK") return fail(new Error(response.replace(/^ERROR /, "")));

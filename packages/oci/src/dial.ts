@@ -23,7 +23,7 @@ export function dialDirectly(proxies: Proxies): Dial {
   return async (host, port, secure) => {
     const proxy = proxyFor(host, port, secure, proxies);
     if (!proxy) {
-      const socket = await opened(connect({ host, port }), "connect");
+      const socket = await waitUntilConnected(connect({ host, port }), "connect");
       return Object.assign(socket, { peerAddress: socket.remoteAddress });
     }
 
@@ -37,9 +37,10 @@ export function dialDirectly(proxies: Proxies): Dial {
     const headers: Record<string, string> = proxy.username
       ? { "proxy-authorization": `Basic ${Buffer.from(login).toString("base64")}` }
       : {};
-    return opened(socket, proxy.protocol === "https:" ? "secureConnect" : "connect").then((open) =>
-      openTunnel(open, host, port, headers),
-    );
+    return waitUntilConnected(
+      socket,
+      proxy.protocol === "https:" ? "secureConnect" : "connect",
+    ).then((open) => openTunnel(open, host, port, headers));
   };
 }
 
@@ -60,7 +61,7 @@ export function untilAborted(dial: Dial, signal: AbortSignal): Dial {
   };
 }
 
-function opened(socket: Socket, event: "connect" | "secureConnect"): Promise<Socket> {
+function waitUntilConnected(socket: Socket, event: "connect" | "secureConnect"): Promise<Socket> {
   return new Promise((resolve, reject) => {
     socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error("connection timed out")));
     socket.once("error", reject);

@@ -9,7 +9,7 @@ const pool = Buffer.alloc(4096);
 const MAX_POOLED_BYTES = 64;
 let used = pool.length;
 
-function pooled(size: number): Buffer {
+function takeFromPool(size: number): Buffer {
   if (used + size > pool.length) {
     randomFillSync(pool);
     used = 0;
@@ -22,6 +22,6 @@ function pooled(size: number): Buffer {
 }
 
 export const systemRandom: Random = {
-  next: () => pooled(6).readUIntBE(0, 6) / 2 ** 48,
-  bytes: (size) => (size <= MAX_POOLED_BYTES ? pooled(size) : randomBytes(size)),
+  next: () => takeFromPool(6).readUIntBE(0, 6) / 2 ** 48,
+  bytes: (size) => (size <= MAX_POOLED_BYTES ? takeFromPool(size) : randomBytes(size)),
 };

@@ -86,14 +86,14 @@ export function startReconciler(
     queue: RETRIES[options.name],
     ...options,
     reads,
-    reconcile: traced(context, options),
+    reconcile: withTracing(context, options),
   });
   context.started?.(reconciler);
   reconciler.start(context.signal);
   return reconciler;
 }
 
-function traced(
+function withTracing(
   { tracer, clock }: LoopDeps,
   { traces, reconcile }: LoopOptions,
 ): LoopOptions["reconcile"] {

@@ -84,11 +84,9 @@ function ttlOffsets(message: Buffer): number[] {
     at += 4;
   }
   const offsets: number[] = [];
-  for (
-    let i = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
-    i > 0;
-    i--
-  ) {
+  // The header counts the answer, authority and additional records separately.
+  const recordCount = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
+  for (let i = recordCount; i > 0; i--) {
     skipName();
     if (message.readUInt16BE(at) !== OPT) offsets.push(at + 4);
     at += 10 + message.readUInt16BE(at + 8);

@@ -69,10 +69,10 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
  * thousands of them would take quadratic time to decode.
  */
 const hasPlausibleCounts = (data: Buffer): boolean =>
-  data.readUInt16BE(4) === 1 &&
-  data.readUInt16BE(6) <= 1 &&
-  data.readUInt16BE(8) <= 1 &&
-  data.readUInt16BE(10) <= 2;
+  data.readUInt16BE(4) === 1 && // questions
+  data.readUInt16BE(6) <= 1 && // answers
+  data.readUInt16BE(8) <= 1 && // authority records
+  data.readUInt16BE(10) <= 2; // additional records
 
 /**
  * Encodes a reply. If it is longer than `limitBytes`, records are left out and the flag TC is set

@@ -53,10 +53,10 @@ function* shorten(failing: FaultSchedule): Shrinker {
   let shortest = failing;
   for (const field of ["waitSeconds", "durationSeconds"] as const) {
     for (const i of failing.keys()) {
-      let candidate = halved(shortest, i, field);
+      let candidate = halveTime(shortest, i, field);
       while (candidate && (yield candidate)) {
         shortest = candidate;
-        candidate = halved(shortest, i, field);
+        candidate = halveTime(shortest, i, field);
       }
     }
   }
@@ -64,7 +64,7 @@ function* shorten(failing: FaultSchedule): Shrinker {
 }
 
 /** Returns undefined if the time can't be shorter. */
-function halved(
+function halveTime(
   schedule: FaultSchedule,
   i: number,
   field: keyof ScheduledFault & `${string}Seconds`,

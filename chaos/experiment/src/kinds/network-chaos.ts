@@ -93,7 +93,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
   ),
   isInstant: () => false,
   injections(spec, context) {
-    if (spec.shape) return [shaped(spec.shape, spec, context)];
+    if (spec.shape) return [buildShapedPartition(spec.shape, spec, context)];
 
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => getPeer(source, context));
@@ -114,7 +114,8 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       if (flows.length + podFlows.length === 0) continue;
 
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
-      const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
+      const sourceName = component ? describe(component) : source.name;
+      const what = `network between ${sourceName} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
       injections.push({
         id: peerId(source),
@@ -135,7 +136,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
  * Builds a partition with a shape. It is a single injection, so that all links are cut and healed
  * together.
  */
-function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Injection {
+function buildShapedPartition(shape: Shape, spec: NetworkChaos, context: FaultContext): Injection {
   const peers = shapeMembers(spec, context).map((target) => getPeer(target, context));
   const { members, minority, text } = partition(shape, peers, ({ name }) => name);
   const parts = members

@@ -73,14 +73,18 @@ function readFunctionAddresses(image: Buffer): Map<string, number> {
 
 /** Returns the length of the library, including the section header table at its end. */
 function computeImageLength(image: Buffer): number {
-  const sections = offset(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60);
+  const sectionTable = offset(image, 40); // e_shoff
+  const sectionHeaderBytes = image.readUInt16LE(58); // e_shentsize
+  const sectionCount = image.readUInt16LE(60); // e_shnum
+  const sections = sectionTable + sectionHeaderBytes * sectionCount;
   const segments = readSegments(image).filter(({ type }) => type === PT_LOAD);
   return Math.max(sections, ...segments.map(({ start, length }) => start + length));
 }
 
 function readSegments(image: Buffer): { type: number; start: number; length: number }[] {
-  const table = offset(image, 32);
-  return Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
+  const table = offset(image, 32); // e_phoff
+  const segmentCount = image.readUInt16LE(56); // e_phnum
+  return Array.from({ length: segmentCount }, (_, i) => {
     const at = table + i * SEGMENT_BYTES;
     return {
       type: image.readUInt32LE(at),

@@ -57,7 +57,8 @@ export async function startDamageFault(
       })
       .filter((text) => text !== undefined);
     const others = changed.length > MAX_NAMED ? ` and ${changed.length - MAX_NAMED} more` : "";
-    const text = `${damage.truncate ? "truncated" : "corrupted"} ${changed.slice(0, MAX_NAMED).join(", ") || "no file"}${others}`;
+    const verb = damage.truncate ? "truncated" : "corrupted";
+    const text = `${verb} ${changed.slice(0, MAX_NAMED).join(", ") || "no file"}${others}`;
     return { effect: () => ({ hits: changed.length, text }), stop: async () => {} };
   } finally {
     fs.closeSync(root);

@@ -8,6 +8,7 @@ export interface Query {
 
 const ETHERNET_BYTES = 14;
 const UDP_BYTES = 8;
+const ETHER_TYPE_OFFSET = 12;
 const IPV4 = 0x0800;
 const IPV6 = 0x86dd;
 const IPV6_BYTES = 40;
@@ -34,7 +35,7 @@ export function readQuery(frame: Buffer): Query | undefined {
  * not supported.
  */
 function udpOffset(frame: Buffer): number | undefined {
-  const type = frame.readUInt16BE(12);
+  const type = frame.readUInt16BE(ETHER_TYPE_OFFSET);
   if (type === IPV6) {
     return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
   }
@@ -53,7 +54,10 @@ export function responseFrame({ frame, udp }: Query, message: Buffer): Buffer {
   datagram.writeUInt16BE(frame.readUInt16BE(udp), 2);
   datagram.writeUInt16BE(datagram.length, 4);
   message.copy(datagram, UDP_BYTES);
-  const header = (frame.readUInt16BE(12) === IPV6 ? headerIPv6 : headerIPv4)(frame, datagram);
+  const header = (frame.readUInt16BE(ETHER_TYPE_OFFSET) === IPV6 ? headerIPv6 : headerIPv4)(
+    frame,
+    datagram,
+  );
   // Swap the source and destination MAC addresses.
   return Buffer.concat([
     frame.subarray(6, 12),

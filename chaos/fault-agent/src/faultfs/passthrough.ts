@@ -115,7 +115,7 @@ export function passthrough(inodes: Inodes): FileSystem {
     }),
     readlink: ({ inode }) =>
       inodes.withFile(inode, (fd) =>
-        filled(PATH_MAX, (buffer) => libc.readlinkat(fd, "", buffer, PATH_MAX)),
+        readIntoNewBuffer(PATH_MAX, (buffer) => libc.readlinkat(fd, "", buffer, PATH_MAX)),
       ),
     mknod: (request) =>
       make(request, (directory, name) =>
@@ -160,7 +160,7 @@ export function passthrough(inodes: Inodes): FileSystem {
 
     open,
     read: ({ handle, size, offset }) =>
-      filled(size, (buffer) => fs.readSync(handle, buffer, 0, size, offset)),
+      readIntoNewBuffer(size, (buffer) => fs.readSync(handle, buffer, 0, size, offset)),
     // The kernel's offset for an append is stale if another container has written to the file
     // meanwhile.
     write: ({ file: { handle, flags }, data, offset }) =>
@@ -275,20 +275,20 @@ function change(fd: number, { mode, uid, gid, size, times }: AttributeChanges): 
 }
 
 /** Returns the part of a new buffer that `read` has filled. */
-function filled(size: number, read: (buffer: Buffer) => number): Buffer {
+function readIntoNewBuffer(size: number, read: (buffer: Buffer) => number): Buffer {
   const buffer = Buffer.allocUnsafe(size);
   return buffer.subarray(0, read(buffer));
 }
 
 const xattr = (size: number, read: (buffer: Buffer | null) => number): Buffer | number =>
-  size === 0 ? read(null) : filled(size, read);
+  size === 0 ? read(null) : readIntoNewBuffer(size, read);
 
 /** The offsets in struct linux_dirent64; see getdents(2). */
 const DIRENT = { ino: 0, next: 8, length: 16, type: 18, name: 19 };
 
 function readEntries(fd: number, offset: bigint, size: number): DirectoryEntry[] {
   libc.lseek(fd, offset, 0);
-  const records = filled(size, (buffer) => libc.getdents64(fd, buffer, size));
+  const records = readIntoNewBuffer(size, (buffer) => libc.getdents64(fd, buffer, size));
   const entries: DirectoryEntry[] = [];
   for (let at = 0; at < records.length; at += records.readUInt16LE(at + DIRENT.length)) {
     entries.push({

@@ -118,7 +118,7 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const wrong = correctnessFailures(run);
   const slow =
     aborted === undefined
-      ? [...found("unavailable"), ...exceeded(run, expect)]
+      ? [...found("unavailable"), ...describeExceededLimits(run, expect)]
       : [aborted, ...found("unavailable")];
 
   if (wrong.length > 0 && aborted !== INTERRUPTED) {
@@ -228,7 +228,7 @@ export function limits(expect: Expectations): [MetricName, number][] {
 export const getMinimum = (expect: Expectations, name: MetricName): number =>
   (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
-function exceeded(
+function describeExceededLimits(
   { metrics, sources, stuck, waitedMs }: RunResult,
   expect: Expectations,
 ): string[] {

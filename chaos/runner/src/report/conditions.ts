@@ -89,5 +89,6 @@ export function replayCommand(
 ): string {
   const file = files[0]?.name ?? `${experiment.metadata.name}.yaml`;
   const count = verdict === "passed" ? runs.length : 1;
-  return `flotilla chaos run ${/^[\w.-]+$/.test(file) ? file : shellQuote(file)} --seed ${featured.run.seed} --runs ${count}`;
+  const fileArgument = /^[\w.-]+$/.test(file) ? file : shellQuote(file);
+  return `flotilla chaos run ${fileArgument} --seed ${featured.run.seed} --runs ${count}`;
 }

@@ -23,7 +23,9 @@ const KEY_METRICS: readonly MetricName[] = [
 ];
 
 export function headlineHtml(headline: string): string {
-  return `<h1 class="${[sentenceClass(headline), headline.length > HEADLINE_LENGTH_LONG ? "long" : ""].join(" ").trim()}">${e(headline)}</h1>`;
+  const lengthClass = headline.length > HEADLINE_LENGTH_LONG ? "long" : "";
+  const classes = [sentenceClass(headline), lengthClass].join(" ").trim();
+  return `<h1 class="${classes}">${e(headline)}</h1>`;
 }
 
 export const reasonsHtml = (reasons: readonly string[]): string =>

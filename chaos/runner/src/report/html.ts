@@ -118,10 +118,10 @@ function measurements(outcome: Outcome): string {
 
 /** Renders each fault with its effect, and everything that the terminal showed. */
 function faultsHtml({ impacts, events, observations: { injectedMs } }: Run): string {
-  const texts = impacts.map(
-    ({ what, effect, tookEffect }) =>
-      `${tookEffect ? "" : "No effect on "}${tookEffect && effect.includes(what) ? effect : `${what}: ${effect}`}`,
-  );
+  const texts = impacts.map(({ what, effect, tookEffect }) => {
+    if (!tookEffect) return `No effect on ${what}: ${effect}`;
+    return effect.includes(what) ? effect : `${what}: ${effect}`;
+  });
   const lines = events
     .slice(0, MAX_PROGRESS_LINES)
     .map(

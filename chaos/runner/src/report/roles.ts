@@ -16,7 +16,9 @@ export function roleLines(runs: readonly Run[]): string[] {
       });
       const omitted = parts.length - MAX_CHANGES;
       if (omitted > 1) parts.splice(MAX_CHANGES - 1, omitted, `${omitted} more changes`);
-      return `Role ${name}${runs.length > 1 ? ` in run ${run + 1}` : ""}: ${parts.join(", ") || "never checked"}${source ? ` (according to ${source})` : ""}`;
+      const inRun = runs.length > 1 ? ` in run ${run + 1}` : "";
+      const attribution = source ? ` (according to ${source})` : "";
+      return `Role ${name}${inRun}: ${parts.join(", ") || "never checked"}${attribution}`;
     }),
   );
 }

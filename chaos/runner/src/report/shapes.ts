@@ -129,7 +129,9 @@ export function latencyBars(
     .join("");
   const guideMs = 10 ** Math.floor(high);
   const y = LATENCY_HEIGHT - getHeight(guideMs) + 0.5;
-  const label = `<text class="dim" x="100%" y="${y > 12 ? y - 3 : y + 11}" text-anchor="end">${guideMs >= 1000 ? `${guideMs / 1000} s` : `${guideMs} ms`}</text>`;
+  const labelY = y > 12 ? y - 3 : y + 11; // above the line, if there is room
+  const labelText = guideMs >= 1000 ? `${guideMs / 1000} s` : `${guideMs} ms`;
+  const label = `<text class="dim" x="100%" y="${labelY}" text-anchor="end">${labelText}</text>`;
   const scale = `<line class="guide" x2="100%" y1="${y}" y2="${y}"/>${label}`;
   return {
     height: LATENCY_HEIGHT,

@@ -41,7 +41,8 @@ function describeFinalReads(history: History): string {
   const replicas = [
     ...new Set(reads.map(({ replica }) => replica).filter((replica) => replica !== undefined)),
   ].sort();
-  return `; read back through ${clients} client${clients === 1 ? "" : "s"}${replicas.length > 0 ? ` and from ${nameList(replicas)}` : " only"}`;
+  const fromReplicas = replicas.length > 0 ? ` and from ${nameList(replicas)}` : " only";
+  return `; read back through ${clients} client${clients === 1 ? "" : "s"}${fromReplicas}`;
 }
 
 function operationText({ f, value, type, final }: ClientOperation): string {

@@ -15,5 +15,9 @@ export function unreadyPod({ metadata, status, spec }: Pod): string {
   const state = metadata.deletionTimestamp
     ? "Terminating"
     : (waiting?.state?.waiting?.reason ?? scheduled?.reason ?? status?.phase);
-  return `${metadata.name} (${[state === "Running" ? "not ready" : state, spec?.nodeName && `on ${spec.nodeName}`].filter(Boolean).join(" ")})`;
+  const details = [
+    state === "Running" ? "not ready" : state,
+    spec?.nodeName && `on ${spec.nodeName}`,
+  ];
+  return `${metadata.name} (${details.filter(Boolean).join(" ")})`;
 }

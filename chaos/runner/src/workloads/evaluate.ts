@@ -48,7 +48,7 @@ export function evaluateWorkload(
     return { ...result, writes, downtimeMs, anomalies: [], unproven: [violation] };
   }
 
-  const anomalies = explained(verdict.anomalies, context);
+  const anomalies = addCoincidingFaults(verdict.anomalies, context);
   const isTolerated = ({ kind, period }: Anomaly) =>
     kind === "lost" &&
     period !== undefined &&
@@ -86,7 +86,12 @@ export function workloadProgress(
     ...(spec.model === "register" ? findStaleReads(history) : []),
     ...(spec.singlePrimary ? checkSinglePrimary(history).anomalies : []),
   ];
-  return { name: spec.name, model: spec.model, history, anomalies: explained(found, context) };
+  return {
+    name: spec.name,
+    model: spec.model,
+    history,
+    anomalies: addCoincidingFaults(found, context),
+  };
 }
 
 const relativeHistory = (history: History, { injectedMs, podName }: EvaluationContext): History =>
@@ -98,7 +103,7 @@ const relativeHistory = (history: History, { injectedMs, podName }: EvaluationCo
   }));
 
 /** Adds the faults that they coincide with to the summaries. */
-function explained(
+function addCoincidingFaults(
   anomalies: readonly Anomaly[],
   { faults, injectedMs }: EvaluationContext,
 ): Anomaly[] {

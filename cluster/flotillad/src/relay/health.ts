@@ -36,7 +36,8 @@ export class Health {
   /** Records the result of a check. Returns whether the state has changed. */
   record(passed: boolean): boolean {
     const needed = { new: 1, up: this.settings.fall, down: this.settings.rise }[this.state];
-    this.streak = passed === (this.state === "up") ? 0 : this.streak + 1;
+    const confirmsState = this.state === "up" ? passed : !passed;
+    this.streak = confirmsState ? 0 : this.streak + 1;
     if (this.streak < needed) return false;
 
     this.state = passed ? "up" : "down";

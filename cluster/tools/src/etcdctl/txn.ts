@@ -26,13 +26,13 @@ const RESULTS: Record<string, Compare_CompareResult> = {
 export function comparison(line: string): Compare {
   const [, target, quoted, operator, other] =
     /^\s*(\w+)\(("(?:[^"\\]|\\.)*"|[^)]*)\)\s*(!=|[=<>])\s*(.*?)\s*$/.exec(line) ?? [];
-  const value = other && unquoted(other);
+  const value = other && unquote(other);
   if (!target || !quoted || value === undefined) {
     throw new CtlError(`malformed comparison: ${line}`, BAD_INPUT);
   }
 
   const result = RESULTS[operator!]!;
-  const key = Buffer.from(unquoted(quoted));
+  const key = Buffer.from(unquote(quoted));
 
   const number = () => {
     if (!/^\d+$/.test(value)) throw new CtlError(`invalid txn compare request: ${line}`, BAD_INPUT);
@@ -67,7 +67,7 @@ export function comparison(line: string): Compare {
   }
 }
 
-function unquoted(text: string): string {
+function unquote(text: string): string {
   if (!text.startsWith('"')) return text;
   try {
     return JSON.parse(text);
@@ -80,7 +80,7 @@ function unquoted(text: string): string {
 /** Splits a line into words, honoring quotes. */
 const splitWords = (line: string): string[] =>
   [...line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+/g)].map(([word]) =>
-    word.startsWith("'") ? word.slice(1, -1) : unquoted(word),
+    word.startsWith("'") ? word.slice(1, -1) : unquote(word),
   );
 
 /**

@@ -27,7 +27,7 @@ export async function openChannel(
     rejectUnauthorized: !insecureSkipVerify,
     ...(serverName ? { servername: serverName } : {}),
   });
-  const messages = received(socket);
+  const messages = receiveMessages(socket);
   await new Promise<void>((resolve, reject) => {
     socket.once("open", resolve);
     socket.once("error", reject);
@@ -40,7 +40,7 @@ export async function openChannel(
   return { messages, send: (message) => socket.send(message), close: () => socket.close() };
 }
 
-function received(socket: WebSocket): AsyncIterable<Uint8Array> {
+function receiveMessages(socket: WebSocket): AsyncIterable<Uint8Array> {
   const messages = new Queue<Uint8Array>();
   socket.on("message", (data: Buffer) => messages.push(data));
   socket.on("close", () => messages.end());

@@ -25,7 +25,7 @@ export const readMarkdown = (text: string): Block[] =>
 
 /** Parses inline Markdown. */
 export const readLine = (text: string): Inline[] =>
-  joined(marked.Lexer.lexInline(text).flatMap(toInline));
+  mergeAdjacentStrings(marked.Lexer.lexInline(text).flatMap(toInline));
 
 function toBlock(token: MarkedToken): Block | undefined {
   switch (token.type) {
@@ -50,7 +50,7 @@ function toBlock(token: MarkedToken): Block | undefined {
 }
 
 const toInlineParts = ({ tokens = [] }: { tokens?: Token[] }): Inline[] =>
-  joined(tokens.flatMap(toInline));
+  mergeAdjacentStrings(tokens.flatMap(toInline));
 
 function toInline(generic: Token): Inline[] {
   const token = generic as MarkedToken;
@@ -81,7 +81,7 @@ const isWebLink = ({ raw, href }: Tokens.Link): boolean =>
   raw.startsWith("[") && /^https?:\/\//.test(href);
 
 /** Merges adjacent strings. */
-function joined(parts: readonly Inline[]): Inline[] {
+function mergeAdjacentStrings(parts: readonly Inline[]): Inline[] {
   const result: Inline[] = [];
   for (const part of parts) {
     const before = result.at(-1);

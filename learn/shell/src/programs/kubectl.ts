@@ -45,7 +45,7 @@ export function kubectlProgram({
         onBug: (error) => void process.fail(error),
         kubeconfig: variables.get("KUBECONFIG") || KUBECONFIG,
         connect,
-        edit: (text) => edited(process, text),
+        edit: (text) => runEditor(process, text),
         input: () => input.all(),
         stdin: readKeystrokes(process),
         print: (text) => {
@@ -65,7 +65,7 @@ export function kubectlProgram({
  * Edits text with the command in KUBE_EDITOR or EDITOR, or with vi.
  * @throws Error if it fails
  */
-async function edited(process: Process, text: string): Promise<string> {
+async function runEditor(process: Process, text: string): Promise<string> {
   const { system, variables } = process;
   const editor = variables.get("KUBE_EDITOR") || variables.get("EDITOR") || "vi";
   const path = `/tmp/kubectl-edit-${Math.floor(system.random.next() * 1e10)}.yaml`;

@@ -26,7 +26,7 @@ export function parsePattern(text: string, extended: boolean, flags = ""): RegEx
     if (token.length === 1) return `\\${token}`;
     return /[(){}+?|]/.test(token.charAt(1)) ? token.charAt(1) : token;
   });
-  return compiled(source, flags, text);
+  return compileRegExp(source, flags, text);
 }
 
 /**
@@ -34,7 +34,7 @@ export function parsePattern(text: string, extended: boolean, flags = ""): RegEx
  * @param text the expression as the user has written it
  * @throws UsageError if it is invalid
  */
-function compiled(source: string, flags: string, text: string): RegExp {
+function compileRegExp(source: string, flags: string, text: string): RegExp {
   try {
     return new RegExp(source, flags);
   } catch (cause) {

@@ -92,7 +92,7 @@ const replaced = (line: string, { pattern, replacement }: Substitution): string 
     }),
   );
 
-function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string {
+function applyEdits(text: string, edits: readonly Edit[], isQuiet: boolean): string {
   const lines = text === "" ? [] : text.replace(/\n$/, "").split("\n");
   const inside = new Set<Edit>();
   let output = "";
@@ -157,7 +157,7 @@ export const sed: Program = {
     if (scripts.length === 0) throw new UsageError("usage: sed [-nEi] SCRIPT [FILE]...");
     const edits = parseEdits(scripts.join("\n"), flags.has("E") || flags.has("r"));
     const { files } = process.system;
-    const change = (text: string) => edited(text, edits, flags.has("n"));
+    const change = (text: string) => applyEdits(text, edits, flags.has("n"));
     if (names.length === 0) {
       process.output.write(change(await process.unlessKilled(process.input.all())));
     }

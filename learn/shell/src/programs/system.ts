@@ -195,9 +195,8 @@ const names: Program = {
     const parts = trimmed.split("/").slice(0, -1);
     const last = afterLast(trimmed, "/");
     const dir = parts.join("/") || (path.startsWith("/") ? "/" : ".");
-    output.write(
-      `${words[0] === "dirname" ? dir : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`,
-    );
+    const base = last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last;
+    output.write(`${words[0] === "dirname" ? dir : base}\n`);
     return 0;
   },
 };

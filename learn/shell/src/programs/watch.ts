@@ -7,7 +7,7 @@ export const CLEAR_SCREEN = "\x1b[2J\x1b[H";
 const INTERVAL_SECONDS = { min: 0.1, max: 31 * 86_400 };
 
 /** Shows the characters that differ from the previous output in reverse video. */
-function highlighted(text: string, previous: string): string {
+function highlightChanges(text: string, previous: string): string {
   const before = previous.split("\n");
   const mark = (line: string, row: number) =>
     line.replace(/./gu, (char, column: number) =>
@@ -53,7 +53,7 @@ export const watch: Program = {
       process.output.write(
         CLEAR_SCREEN +
           title +
-          (given.has("d") && previous !== undefined ? highlighted(text, previous) : text),
+          (given.has("d") && previous !== undefined ? highlightChanges(text, previous) : text),
       );
 
       previous = text;

@@ -109,7 +109,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   const { operator, other } = part;
   if (operator === "length") return value(String((known ?? "").length));
   if (/^[#%]/.test(operator)) {
-    return value(trimmed(known ?? "", await expandPattern(other, values), operator));
+    return value(removePrefixOrSuffix(known ?? "", await expandPattern(other, values), operator));
   }
 
   const isSet = known !== undefined && (!operator.startsWith(":") || known !== "");
@@ -129,7 +129,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
 }
 
 /** Removes the shortest or longest prefix or suffix that matches a pattern. */
-function trimmed(text: string, pattern: string, operator: string): string {
+function removePrefixOrSuffix(text: string, pattern: string, operator: string): string {
   const matches = compileGlob(pattern);
   const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);
   if (operator.length > 1) lengths.reverse();
@@ -151,7 +151,10 @@ function splitFields(pieces: readonly Piece[]): Field[] {
   const fields: Field[] = [];
   let current: Field | undefined;
   const add = (text: string, { quoted }: { quoted: boolean }) => {
-    if (!current) fields.push((current = { text: "", pattern: "", hasPattern: false }));
+    if (!current) {
+      current = { text: "", pattern: "", hasPattern: false };
+      fields.push(current);
+    }
     current.text += text;
     current.pattern += quoted ? escaped(text) : text;
     current.hasPattern ||= !quoted && /[*?[]/.test(text);

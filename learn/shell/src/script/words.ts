@@ -61,7 +61,7 @@ export class WordReader {
         parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
       }
     }
-    return joined(parts);
+    return mergeAdjacentText(parts);
   }
 
   private until(end: string): string {
@@ -84,11 +84,11 @@ export class WordReader {
         if (end !== undefined) {
           throw new ScriptError("unterminated quoted string", { isUnfinished: true });
         }
-        return joined(parts);
+        return mergeAdjacentText(parts);
       }
       if (char === end) {
         this.at++;
-        return joined(parts);
+        return mergeAdjacentText(parts);
       }
       if (
         char === "\\" &&
@@ -164,12 +164,12 @@ export class WordReader {
       this.at++;
     }
     this.at += 2;
-    return joined(parts);
+    return mergeAdjacentText(parts);
   }
 }
 
 /** Merges adjacent text parts. */
-function joined(parts: readonly Part[]): Part[] {
+function mergeAdjacentText(parts: readonly Part[]): Part[] {
   const result: Part[] = [];
   for (const part of parts) {
     const last = result.at(-1);

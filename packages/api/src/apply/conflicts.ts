@@ -59,5 +59,6 @@ function getSortKey({ manager, operation, apiVersion, subresource }: ManagerEntr
 
 function describe({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
   const by = operation === "Update" ? ` using ${apiVersion}` : "";
-  return `${JSON.stringify(manager)}${subresource ? ` with subresource ${JSON.stringify(subresource)}` : ""}${by}`;
+  const withSubresource = subresource ? ` with subresource ${JSON.stringify(subresource)}` : "";
+  return `${JSON.stringify(manager)}${withSubresource}${by}`;
 }

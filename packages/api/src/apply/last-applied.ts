@@ -26,7 +26,7 @@ const ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
  * may change them without a conflict.
  */
 export function lastAppliedFields(def: ResourceDefinition, live: KubeObject): FieldSet {
-  const configuration = parsed(live.metadata.annotations?.[ANNOTATION]);
+  const configuration = tryParseJson(live.metadata.annotations?.[ANNOTATION]);
   const shape = kindShape(def);
   if (
     !isObject(configuration) ||
@@ -58,7 +58,7 @@ export function updateLastApplied(object: KubeObject, configuration: KubeObject)
   if (Object.keys(annotations).length === 0) delete object.metadata.annotations;
 }
 
-function parsed(text: string | undefined): unknown {
+function tryParseJson(text: string | undefined): unknown {
   try {
     return text ? parseJson(text) : undefined;
   } catch (error) {

@@ -37,7 +37,10 @@ const shapes = new WeakMap<Field, Shape>();
 
 export function getShape(field: Field): Shape {
   let shape = shapes.get(field);
-  if (!shape) shapes.set(field, (shape = makeShape(field)));
+  if (!shape) {
+    shape = makeShape(field);
+    shapes.set(field, shape);
+  }
   return shape;
 }
 
@@ -86,7 +89,10 @@ export function kindShape(def: ResourceDefinition): Shape {
   if (def.custom) return def.custom.shape;
   const type = getStruct(def.schema);
   let shape = kinds.get(type);
-  if (!shape) kinds.set(type, (shape = { kind: "struct", type, atomic: false }));
+  if (!shape) {
+    shape = { kind: "struct", type, atomic: false };
+    kinds.set(type, shape);
+  }
   return shape;
 }
 

@@ -110,7 +110,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     errors.invalid(`${path}.type`, type, "must be object at the root");
   }
   if (schema[EMBEDDED]) {
-    embedded(schema, path, errors);
+    validateEmbeddedResource(schema, path, errors);
   } else if (type === "" && !schema[INT_OR_STRING] && !schema[PRESERVE]) {
     errors.required(`${path}.type`, WITHOUT_TYPE[level]);
   }
@@ -131,7 +131,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
 }
 
 /** Validates the schema of an embedded resource. */
-function embedded(schema: JsonSchema, path: string, errors: FieldErrors): void {
+function validateEmbeddedResource(schema: JsonSchema, path: string, errors: FieldErrors): void {
   const { type = "", additionalProperties, properties = {} } = schema;
   const why = `must be object if ${EMBEDDED} is true`;
   if (type === "") {

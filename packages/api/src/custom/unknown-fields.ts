@@ -46,5 +46,6 @@ function unknownField(name: string, allowed: readonly string[]): string {
     .map((field) => ({ field, typos: editDistance(name.toLowerCase(), field.toLowerCase()) }))
     .filter(({ typos }) => typos <= Math.min(MAX_TYPOS, name.length / 3))
     .sort((a, b) => a.typos - b.typos);
-  return `unknown field${closest ? ` (did you mean "${closest.field}"?)` : ""}; allowed fields: ${allowed.toSorted().join(", ")}`;
+  const suggestion = closest ? ` (did you mean "${closest.field}"?)` : "";
+  return `unknown field${suggestion}; allowed fields: ${allowed.toSorted().join(", ")}`;
 }

@@ -30,12 +30,12 @@ export function encodeSwagger(document: SwaggerDocument): Uint8Array {
   });
   message(writer, 8, () => {
     for (const [path, item] of Object.entries(document.paths)) {
-      named(writer, 2, path, () => pathItem(writer, item));
+      writeNamedEntry(writer, 2, path, () => pathItem(writer, item));
     }
   });
   message(writer, 9, () => {
     for (const [name, schema] of Object.entries(document.definitions)) {
-      named(writer, 1, name, () => writeSchema(writer, schema));
+      writeNamedEntry(writer, 1, name, () => writeSchema(writer, schema));
     }
   });
   return writer.finish();
@@ -51,7 +51,7 @@ function message(writer: Writer, field: number, write: () => void): void {
  * Writes an entry of a map. gnostic's maps are lists of NamedX {name = 1, value = 2}, so that they
  * keep their order.
  */
-function named(writer: Writer, field: number, name: string, write: () => void): void {
+function writeNamedEntry(writer: Writer, field: number, name: string, write: () => void): void {
   message(writer, field, () => {
     writeText(writer, 1, name);
     message(writer, 2, write);
@@ -97,7 +97,7 @@ function operation(
   for (const parameter of parameters) message(writer, 8, () => parametersItem(writer, parameter));
   message(writer, 9, () => {
     for (const [code, response] of Object.entries<Json>(responses)) {
-      named(writer, 1, code, () =>
+      writeNamedEntry(writer, 1, code, () =>
         message(writer, 1, () => {
           writeText(writer, 1, response["description"] ?? "");
           if (response["schema"]) {
@@ -220,7 +220,7 @@ function writeCompound(writer: Writer, key: string, value: any): void {
     case "properties":
       return message(writer, 25, () => {
         for (const [name, property] of Object.entries<Json>(value)) {
-          named(writer, 1, name, () => writeSchema(writer, property));
+          writeNamedEntry(writer, 1, name, () => writeSchema(writer, property));
         }
       });
   }
@@ -228,7 +228,9 @@ function writeCompound(writer: Writer, key: string, value: any): void {
 
 function extensions(writer: Writer, field: number, members: Json): void {
   for (const [name, value] of Object.entries(members)) {
-    if (name.startsWith("x-")) named(writer, field, name, () => writeText(writer, 2, yaml(value)));
+    if (name.startsWith("x-")) {
+      writeNamedEntry(writer, field, name, () => writeText(writer, 2, yaml(value)));
+    }
   }
 }
 

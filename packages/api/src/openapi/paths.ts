@@ -51,8 +51,13 @@ export function buildPaths(def: ResourceDefinition, refer: Refer): Record<string
   return paths;
 }
 
-export const getTag = (def: ResourceDefinition): string =>
-  `${def.group === "" ? "core" : def.group.replace(/\.k8s\.io$/, "").replace(/\W(\w)/g, (_, first) => first.toUpperCase())}_${def.version}`;
+/** Returns the tag of a resource's operations, such as "core_v1" or "rbacAuthorization_v1". */
+export function getTag({ group, version }: ResourceDefinition): string {
+  if (group === "") return `core_${version}`;
+  const shortGroup = group.replace(/\.k8s\.io$/, "");
+  const camelCase = shortGroup.replace(/\W(\w)/g, (_, first) => first.toUpperCase());
+  return `${camelCase}_${version}`;
+}
 
 function pathParameters({ inPath, gvk }: Operation): Json[] {
   const named = inPath.map((name) => ({

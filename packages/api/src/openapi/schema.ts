@@ -92,7 +92,7 @@ export function addSchema(
 
 function fieldSchema(field: Field, prefix: string, description: string | undefined): Schema {
   const element = elementSchema(field, prefix);
-  const shape = contained(field, element);
+  const shape = wrapInContainer(field, element);
   if (description) shape["description"] = description;
   if (field.defaultValue !== undefined) shape["default"] = field.defaultValue;
   if (field.patchStrategies.length > 0) {
@@ -107,7 +107,7 @@ function fieldSchema(field: Field, prefix: string, description: string | undefin
   return shape;
 }
 
-function contained(field: Field, element: Schema): Schema {
+function wrapInContainer(field: Field, element: Schema): Schema {
   if (field.container === "list") return { type: "array", items: element };
   if (field.container === "map") return { type: "object", additionalProperties: element };
   if (field.container === "map-of-lists") {

@@ -31,7 +31,7 @@ export function inGoOrder(
 
 function member(field: Field, value: unknown): unknown {
   if (field.container === "map" && isObject(value)) {
-    return sorted(value, (inner) => element(field, inner));
+    return mapMembersInOrder(value, (inner) => element(field, inner));
   }
   if (field.container === "list" && Array.isArray(value)) {
     return value.map((item) => element(field, item));
@@ -53,10 +53,10 @@ function element(field: Field, value: unknown): unknown {
  */
 export function deeplySorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(deeplySorted);
-  return isObject(value) ? sorted(value, deeplySorted) : value;
+  return isObject(value) ? mapMembersInOrder(value, deeplySorted) : value;
 }
 
-function sorted(
+function mapMembersInOrder(
   value: Record<string, unknown>,
   change: (inner: unknown, name: string) => unknown,
 ): Record<string, unknown> {
@@ -72,7 +72,7 @@ function sorted(
 export function sortedByMerge(result: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return deeplySorted(result);
   if (!isObject(result) || !isObject(patch)) return result;
-  return sorted(result, (inner, name) => sortedByMerge(inner, patch[name]));
+  return mapMembersInOrder(result, (inner, name) => sortedByMerge(inner, patch[name]));
 }
 
 /**
@@ -102,5 +102,7 @@ export function sortedByOperations(result: unknown, operations: readonly unknown
 function sortedOn(value: unknown, reached: PathTree | undefined): unknown {
   if (reached === undefined) return value;
   if (Array.isArray(value)) return value.map((item, index) => sortedOn(item, reached[index]));
-  return isObject(value) ? sorted(value, (inner, name) => sortedOn(inner, reached[name])) : value;
+  return isObject(value)
+    ? mapMembersInOrder(value, (inner, name) => sortedOn(inner, reached[name]))
+    : value;
 }

@@ -53,7 +53,12 @@ export function estimateCall(
     cost = Math.max(cost, found.cost);
     if (found.size) size = size ? eitherSize(size, found.size) : found.size;
   }
-  return estimator.newValue(node, plus(argsCost, cost), size, joined(resolved.name, args));
+  return estimator.newValue(
+    node,
+    plus(argsCost, cost),
+    size,
+    estimateConcatEntries(resolved.name, args),
+  );
 }
 
 /**
@@ -69,7 +74,7 @@ function equalityCost(a: Estimate, b: Estimate): number {
 const OPAQUE_EQUALITY: Record<string, number> = { "kubernetes.NamedFormat": 7 };
 
 /** Returns the sizes of the elements of a + b, which contains the elements of both. */
-function joined(name: string, [a, b]: readonly Estimate[]): Estimate["entries"] {
+function estimateConcatEntries(name: string, [a, b]: readonly Estimate[]): Estimate["entries"] {
   if (name !== "_+_" || !a?.entries || !b?.entries) return undefined;
   return {
     key: eitherSize(a.entries.key, b.entries.key),

@@ -119,14 +119,14 @@ const adds = taking(2, ([a, b], { result }) => {
 
 const replaces = taking(3, ([text, old, by]) => ({
   cost: textCost(text, 2 * TRAVERSAL),
-  size: replaced(text.size, old.size, by.size),
+  size: estimateReplacedSize(text.size, old.size, by.size),
 }));
 
 /**
  * Returns the range of possible lengths: with as many replacements as fit, each with the shortest
  * or longest texts.
  */
-function replaced(text: Size, old: Size, by: Size): Size {
+function estimateReplacedSize(text: Size, old: Size, by: Size): Size {
   // Replacing an empty text inserts the replacement around every character.
   const max =
     old.min === 0

@@ -61,7 +61,7 @@ const VERBS: Record<VerbName, Verb> = {
   f: {
     types: ["double"],
     only: "fixed-point clause can only be used on doubles",
-    write: (value, precision = 6) => fixed(value, precision),
+    write: (value, precision = 6) => formatFixedPoint(value, precision),
   },
   e: {
     types: ["double"],
@@ -148,7 +148,7 @@ export function format(text: string, args: ListValue): string {
 }
 
 /** Writes a number as in American English, with commas between the thousands. */
-function fixed(value: number | string, precision: number): string {
+function formatFixedPoint(value: number | string, precision: number): string {
   const number = Number(value);
   if (!Number.isFinite(number)) return nonFiniteText(number);
   return toFixedEven(number, precision).replace(/\d+/, (matched) =>

@@ -38,8 +38,8 @@ export const OPTIONALS: Library = [
   fn("optional.ofNonZeroValue", "A -> optional<A>", ([value], evaluation) =>
     isZero(value, evaluation) ? Optional.none : new Optional(value),
   ),
-  fn("optional.unwrap", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
-  method("unwrapOpt", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
+  fn("optional.unwrap", "list<optional<A>> -> list<A>", ([list]) => unwrapOptionals(list)),
+  method("unwrapOpt", "list<optional<A>> -> list<A>", ([list]) => unwrapOptionals(list)),
   method("first", "list<A> -> optional<A>", ([list]) =>
     list.size === 0 ? Optional.none : new Optional(list.at(0)),
   ),
@@ -55,7 +55,7 @@ export const OPTIONALS: Library = [
   method("orValue", "optional<A>, A -> A", notCalledDirectly),
 ];
 
-function unwrapped(list: ListValue): ListValue {
+function unwrapOptionals(list: ListValue): ListValue {
   return new ArrayList(
     [...list]
       .filter((item) => item instanceof Optional)

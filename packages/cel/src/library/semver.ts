@@ -78,7 +78,7 @@ function parse(text: string): Version {
 }
 
 /** Removes a leading v and leading zeros, and adds a missing minor or patch number. */
-function normalized(text: string): string {
+function normalizeVersion(text: string): string {
   const [major, minor, ...rest] = split(text.replace(/^v/, ""), ".");
   const parts = [
     major,
@@ -122,7 +122,7 @@ const sign = (a: string | bigint, b: string | bigint): number => (a < b ? -1 : a
  * @throws EvaluationError
  */
 export const semver = (text: string, normalize = false): SemverValue =>
-  new SemverValue(parse(normalize ? normalized(text) : text));
+  new SemverValue(parse(normalize ? normalizeVersion(text) : text));
 
 function isSemver(text: string, normalize = false): boolean {
   try {

@@ -43,12 +43,12 @@ class UrlValue extends Opaque {
   }
 }
 
-function parsed(text: string): UrlValue | undefined {
+function tryParseUrl(text: string): UrlValue | undefined {
   const match = isRequestUri(text) ? URL_PATTERN.exec(text) : null;
   return match ? new UrlValue(text, match) : undefined;
 }
 
-export const isUrl = (text: string): boolean => parsed(text) !== undefined;
+export const isUrl = (text: string): boolean => tryParseUrl(text) !== undefined;
 
 /** Escapes a path like Go's URL.EscapedPath. */
 const escapedPath = (path: string): string =>
@@ -63,7 +63,7 @@ function parseQuery(query: string): EntryMap {
 
 export const URLS: Library = [
   fn("url", `string -> ${NAME}`, ([text]) => {
-    const url = parsed(text);
+    const url = tryParseUrl(text);
     if (!url) {
       throw new EvaluationError(
         `URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`,

@@ -280,7 +280,8 @@ function describeOutput(output: KvOutput): string {
   const at = output.revision === undefined ? "" : ` at revision ${output.revision}`;
   switch (output.kind) {
     case "get":
-      return `${output.value === null ? "nothing" : `${output.value}${output.mod === undefined ? "" : ` of ${output.mod}`}`}${at}`;
+      if (output.value === null) return `nothing${at}`;
+      return `${output.value}${output.mod === undefined ? "" : ` of ${output.mod}`}${at}`;
     case "put":
       return `done${at}`;
     case "delete":

@@ -442,7 +442,10 @@ export class FakeApiClient implements ApiClient {
   private collection(type: ResourceType<unknown>): Collection {
     const key = `${type.group}/${type.resource}`;
     let collection = this.collections.get(key);
-    if (!collection) this.collections.set(key, (collection = new Collection(() => ++this.version)));
+    if (!collection) {
+      collection = new Collection(() => ++this.version);
+      this.collections.set(key, collection);
+    }
     return collection;
   }
 

@@ -1,13 +1,15 @@
 /** Objects in etcd have at most 1.5 MB, so a longer line cannot be an event. */
 const LINE_LIMIT_BYTES = 16 * 1024 * 1024;
 
+const NEWLINE = 0x0a;
+
 /** Splits a stream of byte chunks into lines and skips empty ones. */
 export async function* lines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let pending: Buffer[] = [];
   let pendingBytes = 0;
   for await (const chunk of chunks) {
     let rest = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-    for (let at = rest.indexOf(10); at >= 0; at = rest.indexOf(10)) {
+    for (let at = rest.indexOf(NEWLINE); at >= 0; at = rest.indexOf(NEWLINE)) {
       const line = Buffer.concat([...pending, rest.subarray(0, at)]);
       pending = [];
       pendingBytes = 0;

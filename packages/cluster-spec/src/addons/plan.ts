@@ -33,7 +33,7 @@ export function planAddon(
   if (!last) return { kind: "patch", body: desired };
   const body = difference(plain(last), plain(desired));
   if (body === undefined) return { kind: "leave" };
-  if (!untouched(live as JsonObject, plain(last), body as JsonObject)) {
+  if (!isUntouched(live as JsonObject, plain(last), body as JsonObject)) {
     return { kind: "user-modified", how: "changed" };
   }
   return { kind: "patch", body };
@@ -63,11 +63,11 @@ function difference(from: Json, to: Json): Json | undefined {
 }
 
 /** Returns whether all fields that a patch would overwrite still have the values in `last`. */
-function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boolean {
+function isUntouched(live: JsonObject, last: JsonObject, patch: JsonObject): boolean {
   return Object.entries(patch).every(([key, child]) => {
     const before = last[key];
     if (isJsonObject(child) && isJsonObject(before) && isJsonObject(live[key])) {
-      return untouched(live[key], before, child);
+      return isUntouched(live[key], before, child);
     }
     return matchesApplied(live[key], before);
   });

@@ -19,7 +19,7 @@ export const streamLog = (
 const logAt = (path: string, clock: Clock): LogSource => ({
   open: () => open(path),
   changed: (file, position, signal) => changed(path, file as FileHandle, position, clock, signal),
-  replaced: (file) => replaced(path, file as FileHandle),
+  replaced: (file) => openIfReplaced(path, file as FileHandle),
 });
 
 /**
@@ -45,7 +45,7 @@ async function changed(
   watcher?.close();
 }
 
-async function replaced(path: string, file: FileHandle): Promise<FileHandle | undefined> {
+async function openIfReplaced(path: string, file: FileHandle): Promise<FileHandle | undefined> {
   const [current, opened] = await Promise.all([stat(path).catch(undefinedIfMissing), file.stat()]);
   return current && current.ino !== opened.ino ? open(path).catch(undefinedIfMissing) : undefined;
 }

@@ -9,7 +9,7 @@ const MAX_SIBLINGS = 3;
 const getParentPath = (path: string): string => path.slice(0, Math.max(path.lastIndexOf("."), 0));
 
 /** Replaces many fields of the same object by one path: `.status.containerStatuses[…].*`. */
-function shortened(fields: readonly string[]): string[] {
+function collapseSiblingFields(fields: readonly string[]): string[] {
   const groups = Map.groupBy(fields, getParentPath);
   return [...groups].flatMap(([parent, paths]) =>
     parent !== "" && paths.length > MAX_SIBLINGS ? [`${parent}.*`] : paths,
@@ -38,7 +38,7 @@ export const writers: Rule<KubeObject> = {
           kind: "manager",
           of: formatRef(object),
           name,
-          text: shortened(fields).join(" "),
+          text: collapseSiblingFields(fields).join(" "),
           atMs,
         })),
       },

@@ -45,7 +45,7 @@ export const diff = command({
         if (isNotFound(error)) return undefined;
         throw error;
       });
-      const [before, after] = renderForDiff(live, await applied(call, each, live));
+      const [before, after] = renderForDiff(live, await applyAsDryRun(call, each, live));
       const changes = unifiedDiff(before, after);
       if (changes === "") continue;
 
@@ -65,7 +65,7 @@ export const diff = command({
 });
 
 /** Applies the object as a server-side dry run. */
-function applied(
+function applyAsDryRun(
   { server, flags }: DiffCall,
   found: ResourceInfo,
   live: KubeObject | undefined,

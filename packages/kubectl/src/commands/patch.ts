@@ -58,7 +58,7 @@ export const patch = command({
     for (const each of found) {
       const local = flags.local || flags["dry-run"] === "client";
       const after = local
-        ? patched(each, type, change)
+        ? patchLocally(each, type, change)
         : await patchObject(server, each, type, change, writeQuery(call), subresource).catch(
             (error) => {
               throw withMediaType(error, type, each);
@@ -102,7 +102,11 @@ async function patchFile({ env, flags }: PatchCall): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-function patched({ kind, object }: ResourceInfo, type: PatchType, change: unknown): KubeObject {
+function patchLocally(
+  { kind, object }: ResourceInfo,
+  type: PatchType,
+  change: unknown,
+): KubeObject {
   if (type === "json") return applyJsonPatch(object, change) as KubeObject;
   if (type === "merge") return applyMergePatch(object, change) as KubeObject;
   const schema = findStruct(getSchemaName(kind));

@@ -85,7 +85,7 @@ export function describeSource(
 ): void {
   const [kind, source] =
     Object.entries(sources).find(([name]) => name === "projected" || SOURCES[name]) ?? [];
-  if (kind === "projected") return projected(out, source);
+  if (kind === "projected") return describeProjectedVolume(out, source);
   const buildRows = kind && SOURCES[kind];
   if (!buildRows) return out.line(1, "<unknown>");
   const [type, ...rows] = buildRows(source);
@@ -102,7 +102,10 @@ export function describeSource(
   for (const pair of more) out.line(4, "", pair);
 }
 
-function projected(out: Description, { sources }: NonNullable<Volume["projected"]>): void {
+function describeProjectedVolume(
+  out: Description,
+  { sources }: NonNullable<Volume["projected"]>,
+): void {
   out.line(2, "Type:", "Projected (a volume that contains injected data from multiple sources)");
   for (const { secret, downwardAPI, configMap, serviceAccountToken } of sources ?? []) {
     const named = secret ?? configMap;

@@ -10,7 +10,7 @@ const TEXT_INDENT = 5;
 const LIST_ITEM = /^(\d+\.?|-|\*)\s/;
 
 /** Reflows paragraphs. Lists, empty lines and code are left as they are. */
-function wrapped(text: string, width: number): string[] {
+function reflow(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = "";
   const flush = () => {
@@ -90,7 +90,7 @@ export function explainOpenApiV2(
   const label = target.properties ? "RESOURCE:" : "FIELD:   ";
   const title = name === undefined ? "" : `${label} ${name} <${formatType(found, document)}>\n\n`;
   const description = texts.flatMap((text, at) =>
-    text === "" ? [] : [...(at > 0 ? [""] : []), ...wrapped(text, WIDTH - TEXT_INDENT)],
+    text === "" ? [] : [...(at > 0 ? [""] : []), ...reflow(text, WIDTH - TEXT_INDENT)],
   );
   const head = `KIND:     ${kind}\nVERSION:  ${version}\n\n${title}DESCRIPTION:\n`;
   const fields = target.properties
@@ -126,7 +126,7 @@ function fieldList(
         return `${head}\n${fieldList(field, document, recursive, indent + FIELD_INDENT, seen)}`;
       }
       const required = schema.required?.includes(name) ? " -required-" : "";
-      return `${head}${required}\n${indented(wrapped(field.description ?? "", WIDTH - indent - 2), indent + 2)}\n`;
+      return `${head}${required}\n${indented(reflow(field.description ?? "", WIDTH - indent - 2), indent + 2)}\n`;
     })
     .join("");
 }

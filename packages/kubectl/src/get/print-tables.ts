@@ -30,7 +30,7 @@ export async function printTables(
   const blocks: string[] = [];
   for (const same of groups(tables)) {
     const printer = tablePrinter(call, same[0].kind, { withKind: severalKinds });
-    const rows = same.map(({ table }) => printer.print(sorted(table, sortBy))).join("");
+    const rows = same.map(({ table }) => printer.print(sortTable(table, sortBy))).join("");
     if (rows !== "") blocks.push(new TabWriter(TABLE).align(rows));
   }
   if (blocks.length > 0) {
@@ -45,7 +45,7 @@ export async function printTables(
 }
 
 /** Sorts a table's rows by a path. If the table can't be sorted, returns it without rows. */
-function sorted(table: Table, path: string): Table {
+function sortTable(table: Table, path: string): Table {
   try {
     return path === "" ? table : sortRows(table, path);
   } catch {

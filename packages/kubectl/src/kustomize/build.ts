@@ -42,7 +42,7 @@ export async function build(env: Environment, dir: string): Promise<KubeObject[]
 }
 
 /** Removes "." and ".." from a path, as far as possible. */
-function normalized(path: string): string {
+function normalizePath(path: string): string {
   const parts: string[] = [];
   for (const part of path.split("/")) {
     if (part === "." || (part === "" && parts.length > 0)) continue;
@@ -76,7 +76,7 @@ class Target {
 
   constructor(env: Environment, dir: string, ancestors: readonly string[] = []) {
     this.env = env;
-    this.dir = normalized(dir);
+    this.dir = normalizePath(dir);
     this.ancestors = ancestors;
   }
 
@@ -118,7 +118,7 @@ class Target {
         if (all.some((other) => other.isNamed(one.object) && other.now.name === one.now.name)) {
           throw notLoaded(
             `merging resources from '${path}': may not add resource with an already registered id: ${one.id}`,
-            normalized(`${this.dir}/${path}`),
+            normalizePath(`${this.dir}/${path}`),
             "file",
           );
         }
@@ -218,7 +218,7 @@ class Target {
     }
 
     const { env, dir } = this;
-    const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
+    const fullPath = normalizePath(path.startsWith("/") ? path : `${dir}/${path}`);
     if (await env.files.list(fullPath)) {
       const target = this.subTarget(path);
       const kustomization = await target.read().catch((error) => {
@@ -283,7 +283,7 @@ class Target {
    * @throws CommandError
    */
   private resolveInRoot(path: string): string {
-    const fullPath = normalized(path.startsWith("/") ? path : `${this.dir}/${path}`);
+    const fullPath = normalizePath(path.startsWith("/") ? path : `${this.dir}/${path}`);
     if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`)) {
       throw new CommandError(`security; file '${fullPath}' is not in or below '${this.dir}'`);
     }

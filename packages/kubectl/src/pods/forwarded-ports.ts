@@ -24,7 +24,7 @@ export function portsOfPod(requested: readonly string[], pod: Pod): PortPair[] {
     return parsePortPair(
       text,
       local === remote ? String(port) : local,
-      checked(port, remote, declared),
+      rejectUdpOnlyPort(port, remote, declared),
     );
   });
 }
@@ -46,7 +46,7 @@ export function portsOfService(
     if (number === undefined) {
       throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
     }
-    const port = checked(number, remote, declared);
+    const port = rejectUdpOnlyPort(number, remote, declared);
     const found = declared.find((one) => one.port === port);
     if (!found) {
       throw new CommandError(`Service ${metadata.name} does not have a service port ${port}`);
@@ -85,7 +85,7 @@ function namedPort(pod: Pod, name: string): number {
 }
 
 /** @throws CommandError if the port is UDP only */
-function checked(
+function rejectUdpOnlyPort(
   port: number,
   shown: string,
   declared: readonly { port: number; protocol?: string | undefined }[],

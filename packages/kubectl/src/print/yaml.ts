@@ -70,7 +70,9 @@ function scalar(value: unknown, indent: number, column: number): string {
   }
   if (parsesAsNonString(value)) return doubleQuoted(value, indent, column);
   if (hasSpecial(value)) return doubleQuoted(value, indent, column);
-  return needsQuotes(value) ? singleQuoted(value, indent, column) : folded(value, indent, column);
+  return needsQuotes(value)
+    ? singleQuoted(value, indent, column)
+    : foldLongString(value, indent, column);
 }
 
 /**
@@ -126,7 +128,7 @@ function literal(text: string, indent: number): string {
 }
 
 /** Folds long strings at the first single space after the line exceeds the width. */
-function folded(text: string, indent: number, column: number, quote = 0): string {
+function foldLongString(text: string, indent: number, column: number, quote = 0): string {
   if (column + text.length <= WIDTH) return text;
   let out = "";
   let at = column + quote;
@@ -147,7 +149,7 @@ function folded(text: string, indent: number, column: number, quote = 0): string
 }
 
 const singleQuoted = (text: string, indent: number, column: number): string =>
-  `'${folded(text.replaceAll("'", "''"), indent, column, 1)}'`;
+  `'${foldLongString(text.replaceAll("'", "''"), indent, column, 1)}'`;
 
 const ESCAPES: Record<string, string> = {
   "\0": "0",

@@ -29,13 +29,13 @@ const TAIL = [
   "publicprivatemax-age=gzip,deflate,sdchcharset=utf-8charset=iso-8859-1,utf-,*,enq=0.",
 ].join("");
 
-function prefixed(word: string): Buffer {
+function prefixWithLength(word: string): Buffer {
   const length = Buffer.alloc(4);
   length.writeUInt32BE(word.length);
   return Buffer.concat([length, Buffer.from(word, "latin1")]);
 }
 
 export const SPDY_DICTIONARY: Buffer = Buffer.concat([
-  ...[...WORDS, ...MORE_WORDS].map(prefixed),
+  ...[...WORDS, ...MORE_WORDS].map(prefixWithLength),
   Buffer.from(TAIL, "latin1"),
 ]);

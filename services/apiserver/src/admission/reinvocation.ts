@@ -17,7 +17,10 @@ export class MutationRounds {
   /** Returns a plugin's reinvocation state, which persists across rounds. */
   of(plugin: string): Reinvocation {
     let known = this.plugins.get(plugin);
-    if (!known) this.plugins.set(plugin, (known = new Reinvocation(this)));
+    if (!known) {
+      known = new Reinvocation(this);
+      this.plugins.set(plugin, known);
+    }
     return known;
   }
 }

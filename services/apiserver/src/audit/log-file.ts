@@ -155,7 +155,7 @@ export class LogFile {
     // The lines have been written already, so errors are only logged. The file stays uncompressed,
     // or the next rotation deletes old files.
     if (compress) {
-      await compressed(backup).catch((error) =>
+      await compressFile(backup).catch((error) =>
         this.log.warn("failed to compress an audit log", { path: backup, error }),
       );
     }
@@ -201,7 +201,7 @@ export class LogFile {
   }
 }
 
-async function compressed(path: string): Promise<void> {
+async function compressFile(path: string): Promise<void> {
   await pipeline(
     createReadStream(path),
     createGzip(),

@@ -125,7 +125,10 @@ const users = new WeakMap<ClientCertificate, User>();
  */
 function getCertificateUser(certificate: ClientCertificate): User {
   let user = users.get(certificate);
-  if (!user) users.set(certificate, (user = describe(certificate)));
+  if (!user) {
+    user = describe(certificate);
+    users.set(certificate, user);
+  }
   return user;
 }
 

@@ -72,7 +72,12 @@ const RESOURCE_CHECKS = new Map<string, ResourceCheck>([
   ["/pods", ownPods],
 ]);
 
-function related(kind: Kind, node: string, a: Attributes, relations: NodeRelations): Decision {
+function allowIfRelated(
+  kind: Kind,
+  node: string,
+  a: Attributes,
+  relations: NodeRelations,
+): Decision {
   if (a.name === "") return noOpinion("No Object name found");
   return relations.has(node, kind, a.namespace, a.name)
     ? ALLOWED
@@ -84,7 +89,7 @@ function readNamed(kind: Kind): ResourceCheck {
     if (!READ.has(a.verb)) return noOpinion("can only read resources of this type");
     if (a.subresource !== "") return noOpinion("cannot read subresource");
     if (a.namespace === "") return noOpinion("can only read namespaced object of this type");
-    return related(kind, node, a, relations);
+    return allowIfRelated(kind, node, a, relations);
   };
 }
 
@@ -92,7 +97,7 @@ function getNamed(kind: Kind): ResourceCheck {
   return (node, a, relations) => {
     if (a.verb !== "get") return noOpinion("can only get individual resources of this type");
     if (a.subresource !== "") return noOpinion("cannot get subresource");
-    return related(kind, node, a, relations);
+    return allowIfRelated(kind, node, a, relations);
   };
 }
 
@@ -105,7 +110,7 @@ function claim(node: string, a: Attributes, relations: NodeRelations): Decision 
   if (a.verb !== "update" && a.verb !== "patch") {
     return noOpinion("can only get/update/patch this type");
   }
-  return related("persistentvolumeclaims", node, a, relations);
+  return allowIfRelated("persistentvolumeclaims", node, a, relations);
 }
 
 /**
@@ -122,7 +127,7 @@ function account(node: string, a: Attributes, relations: NodeRelations): Decisio
   if (a.subresource !== "token") {
     return noOpinion("can only create token subresource of serviceaccount");
   }
-  return related("serviceaccounts", node, a, relations);
+  return allowIfRelated("serviceaccounts", node, a, relations);
 }
 
 const READ = new Set(["get", "list", "watch"]);
@@ -176,11 +181,11 @@ function ownPods(node: string, a: Attributes, relations: NodeRelations): Decisio
   if (subresource === "status") return verb === "update" || verb === "patch" ? ALLOWED : NO_OPINION;
   if (subresource === "eviction") return verb === "create" ? ALLOWED : NO_OPINION;
   if (subresource !== "") return NO_OPINION;
-  if (verb === "get") return related("pods", node, a, relations);
+  if (verb === "get") return allowIfRelated("pods", node, a, relations);
   if (verb === "create" || verb === "delete") return ALLOWED;
   if (verb !== "list" && verb !== "watch") return NO_OPINION;
   if (selects(a, node)) return ALLOWED;
-  if (a.name !== "") return related("pods", node, a, relations);
+  if (a.name !== "") return allowIfRelated("pods", node, a, relations);
   return noOpinion("can only list/watch pods with spec.nodeName field selector");
 }
 
@@ -192,7 +197,7 @@ function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decis
   if (a.subresource !== "") return noOpinion("cannot authorize ResourceSlice subresources");
   if (a.verb === "create") return ALLOWED;
   if (["get", "update", "patch", "delete"].includes(a.verb)) {
-    return related("resourceslices", node, a, relations);
+    return allowIfRelated("resourceslices", node, a, relations);
   }
   if (!["watch", "list", "deletecollection"].includes(a.verb)) {
     const verbs = "get, watch, list, create, update, patch, delete, deletecollection";

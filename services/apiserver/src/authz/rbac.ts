@@ -140,7 +140,10 @@ export class RbacAuthorizer implements Authorizer {
       const rules =
         kind === "ClusterRole" ? clusterRoles.get(name) : roles.get(`${namespace}/${name}`);
       let local = index.byNamespace.get(namespace);
-      if (!local) index.byNamespace.set(namespace, (local = new Map()));
+      if (!local) {
+        local = new Map();
+        index.byNamespace.set(namespace, local);
+      }
       addGrants(local, binding, rules as PolicyRule[] | undefined);
     }
 

@@ -60,7 +60,10 @@ export class Entry {
   variant(name: string, make: () => Buffer): Buffer {
     this.variants ??= new Map();
     let encoded = this.variants.get(name);
-    if (!encoded) this.variants.set(name, (encoded = make()));
+    if (!encoded) {
+      encoded = make();
+      this.variants.set(name, encoded);
+    }
     return encoded;
   }
 }

@@ -198,7 +198,8 @@ export class EtcdStore {
   cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
     if (!cache) {
-      this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.maxHistory)));
+      cache = new WatchCache(this.loadRevision, this.maxHistory);
+      this.caches.set(resource, cache);
     }
     return cache;
   }

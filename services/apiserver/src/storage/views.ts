@@ -30,7 +30,10 @@ export function toServedEntries(
   const { fromStored, convert } = def.storage ?? {};
   if (!fromStored) return entries;
   let known = views.get(def);
-  if (!known) views.set(def, (known = new WeakMap()));
+  if (!known) {
+    known = new WeakMap();
+    views.set(def, known);
+  }
   const all = [...entries];
   const needWebhook: Entry[] = [];
   for (const entry of all) {

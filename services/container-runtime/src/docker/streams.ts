@@ -65,7 +65,7 @@ function outputs(
   return { stdout, stderr };
 }
 
-function ended(source: Duplex): Promise<void> {
+function waitForEnd(source: Duplex): Promise<void> {
   return new Promise((resolve) => {
     for (const event of ["end", "close", "error"]) source.once(event, () => resolve());
   });
@@ -124,7 +124,7 @@ export async function execSession(
   options: StreamOptions & { command: string[] },
 ): Promise<Session> {
   const { exec, source } = await startExec(context, id, options.command, options);
-  const done = ended(source).then(async () => (await exec.inspect()).ExitCode ?? 0);
+  const done = waitForEnd(source).then(async () => (await exec.inspect()).ExitCode ?? 0);
   return {
     ...outputs(source, options),
     stdin: options.stdin ? source : undefined,
@@ -170,7 +170,7 @@ export async function execSync(
   };
   if (timedOut) end();
 
-  await ended(source);
+  await waitForEnd(source);
   timer?.cancel();
   if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeoutSeconds);
 
@@ -234,7 +234,7 @@ export async function attachSession(
     stdin: options.stdin ? createStdin(context, source, options.stdinOnce) : undefined,
     // This fails if the container has just exited, and only affects the layout.
     resize: (columns, rows) => void container.resize({ w: columns, h: rows }).catch(() => {}),
-    done: ended(source).then(() => 0),
+    done: waitForEnd(source).then(() => 0),
     abandon: () => source.destroy(),
   };
 }

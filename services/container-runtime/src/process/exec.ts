@@ -272,8 +272,8 @@ export async function execSync(
   };
   const timer =
     timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
-  const stdout = bounded(streams.stdout);
-  const stderr = bounded(streams.stderr);
+  const stdout = collectBoundedOutput(streams.stdout);
+  const stderr = collectBoundedOutput(streams.stderr);
   try {
     const code = await done;
     if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeoutSeconds);
@@ -283,7 +283,7 @@ export async function execSync(
   }
 }
 
-function bounded(stream: NodeJS.ReadableStream | undefined): Buffer[] {
+function collectBoundedOutput(stream: NodeJS.ReadableStream | undefined): Buffer[] {
   const chunks: Buffer[] = [];
   let size = 0;
   stream?.on("data", (chunk: Buffer) => {

@@ -44,7 +44,7 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         if (!status?.allowed) continue;
         await client.update(
           CertificateSigningRequests,
-          approved(request, permission.message, clock.now()),
+          withApproval(request, permission.message, clock.now()),
           { subresource: "approval" },
         );
         return;
@@ -67,7 +67,7 @@ function backoffMs({ metadata }: Stored<CertificateSigningRequest>, nowMs: numbe
   return Math.min(Math.max(ageMs, MIN_BACKOFF_MS), MAX_BACKOFF_MS);
 }
 
-function approved(
+function withApproval(
   request: CertificateSigningRequest,
   message: string,
   nowMs: number,

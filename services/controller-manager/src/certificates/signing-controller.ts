@@ -46,7 +46,7 @@ export function startCsrSigningController(
       const csr = decodeRequest(request);
       const problem = rule(csr, usages) ?? groupProblem(csr);
       const status = problem
-        ? failed(request, problem, clock.now())
+        ? buildFailedStatus(request, problem, clock.now())
         : { ...request.status, certificate: sign(request) };
       await client.updateStatus(CertificateSigningRequests, { ...request, status });
     },
@@ -87,7 +87,7 @@ function parseUsages(request: CertificateSigningRequest): {
   };
 }
 
-function failed(
+function buildFailedStatus(
   request: CertificateSigningRequest,
   message: string,
   nowMs: number,

@@ -48,7 +48,7 @@ export function planBudget(
     : budget.spec?.minAvailable === undefined
       ? 0
       : pods.length;
-  const desiredHealthy = desired(budget, expectedPods);
+  const desiredHealthy = getDesiredHealthy(budget, expectedPods);
 
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const active = pods.filter((pod) => !isPodTerminating(pod));
@@ -83,7 +83,7 @@ export function planBudget(
   };
 }
 
-function desired({ spec }: PodDisruptionBudget, expected: number): number {
+function getDesiredHealthy({ spec }: PodDisruptionBudget, expected: number): number {
   if (spec?.maxUnavailable !== undefined) {
     return Math.max(
       0,

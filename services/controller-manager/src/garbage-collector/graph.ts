@@ -133,7 +133,10 @@ export class DependencyGraph {
     this.items.set(item.uid, item);
     for (const { uid } of item.owners) {
       let set = this.byOwner.get(uid);
-      if (!set) this.byOwner.set(uid, (set = new Set()));
+      if (!set) {
+        set = new Set();
+        this.byOwner.set(uid, set);
+      }
       set.add(item.uid);
     }
     return old;

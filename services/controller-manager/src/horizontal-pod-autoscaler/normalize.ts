@@ -193,6 +193,7 @@ function scaleLimit(
   });
   // The policy that allows the largest change has the highest limit when scaling up, but the lowest
   // when scaling down.
-  const highest = (rules?.selectPolicy === "Min") === (direction === "down");
+  const wantsLargestChange = rules?.selectPolicy !== "Min";
+  const highest = direction === "down" ? !wantsLargestChange : wantsLargestChange;
   return highest ? Math.max(...limits) : Math.min(...limits);
 }

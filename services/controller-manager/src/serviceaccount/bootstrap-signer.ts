@@ -29,7 +29,7 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
       const tokens = secrets.lister
         .list({ namespace: TOKEN_NAMESPACE })
         .filter(({ type }) => type === TOKEN_TYPE);
-      const data = signed(map.data, map.data["kubeconfig"], tokens, nowMs);
+      const data = withSignatures(map.data, map.data["kubeconfig"], tokens, nowMs);
       if (!jsonEqual(data, map.data)) {
         await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
       }
@@ -49,7 +49,7 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
 }
 
 /** Returns the ConfigMap's data with the signatures of these tokens, and no others. */
-function signed(
+function withSignatures(
   data: NonNullable<ConfigMap["data"]>,
   kubeconfig: string,
   secrets: readonly Secret[],

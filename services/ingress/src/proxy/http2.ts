@@ -18,7 +18,9 @@ export function createHttp2(clock: Clock): Transport {
     const { address, protocol } = outbound;
     const key = `${protocol} ${address}`;
     const known = sessions.get(key);
-    if (known && !known.closed && !known.destroyed) return connected(known, outbound, clock);
+    if (known && !known.closed && !known.destroyed) {
+      return waitUntilConnected(known, outbound, clock);
+    }
     const { host, port } = splitAddress(address);
     const authority = `${protocol === "h2" ? "https" : "http"}://${host.includes(":") ? `[${host}]` : host}:${port}`;
     const session = http2.connect(authority, { rejectUnauthorized: false });
@@ -31,7 +33,7 @@ export function createHttp2(clock: Clock): Transport {
     };
     session.on("close", forget);
     session.on("goaway", forget);
-    return connected(session, outbound, clock);
+    return waitUntilConnected(session, outbound, clock);
   };
 
   return {
@@ -46,7 +48,7 @@ export function createHttp2(clock: Clock): Transport {
 }
 
 /** Resolves when the session can take requests. */
-function connected(
+function waitUntilConnected(
   session: http2.ClientHttp2Session,
   { connectMs }: Outbound,
   clock: Clock,

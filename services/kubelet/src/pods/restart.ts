@@ -23,7 +23,7 @@ interface ExitCodes {
 /** Returns the action of the first rule that matches the exit code (KEP-5307, KEP-5532). */
 function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
   const matches = ({ operator = "In", values = [] }: ExitCodes = {}) =>
-    values.includes(exitCode) === (operator === "In");
+    operator === "In" ? values.includes(exitCode) : !values.includes(exitCode);
   return restartPolicyRules.find(({ exitCodes }) => matches(exitCodes))?.action;
 }
 

@@ -130,5 +130,7 @@ function roleCommand({ imageName }: Server, port: number, password: Setting | un
   const variable = password?.variable;
   const value = variable?.endsWith("_FILE") ? `$(cat "$${variable}")` : `$${variable}`;
   const auth = variable && variable !== "REDISCLI_AUTH" ? `REDISCLI_AUTH="${value}" ` : "";
-  return `${auth}${imageName.startsWith("valkey") ? "valkey" : "redis"}-cli${port === PORT ? "" : ` -p ${port}`} role | grep -qx master`;
+  const client = imageName.startsWith("valkey") ? "valkey-cli" : "redis-cli";
+  const portFlag = port === PORT ? "" : ` -p ${port}`;
+  return `${auth}${client}${portFlag} role | grep -qx master`;
 }

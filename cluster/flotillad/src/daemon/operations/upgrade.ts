@@ -253,7 +253,7 @@ async function isOnlyUnserving(
 ): Promise<boolean> {
   const members = pods.filter(({ component }) => component === "etcd");
   const serving = await Promise.all(members.map((each) => isServing(cluster, each)));
-  return members.every((each, i) => serving[i] === (each !== member));
+  return members.every((each, i) => (each === member ? !serving[i] : serving[i]));
 }
 
 function requireUpgradable(cluster: Cluster): UpstreamSpec {

@@ -58,7 +58,7 @@ export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
   const daemons = new Set(pids.filter((pid) => isDaemon(pid, layout.state)));
   const all = readStats(pids);
   return [
-    ...recorded([join(layout.run, "watchdog.json")], log),
+    ...readProcessRecords([join(layout.run, "watchdog.json")], log),
     ...all.filter(({ pid, session }) => daemons.has(pid) || daemons.has(session)),
   ];
 }
@@ -88,14 +88,14 @@ export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
       .map((name) => join(directory, name)),
   );
   const labeled = allPids().filter((pid) => isLabeled(pid, layout.state));
-  return [...recorded(files, log), ...readStats(labeled)];
+  return [...readProcessRecords(files, log), ...readStats(labeled)];
 }
 
 /** Reads the status of each of these processes that still exists. */
 const readStats = (pids: readonly number[]) =>
   pids.map((pid) => readStat(pid)).filter((stat) => stat !== undefined);
 
-function recorded(files: readonly string[], log: Logger): ProcessId[] {
+function readProcessRecords(files: readonly string[], log: Logger): ProcessId[] {
   const records: ProcessId[] = [];
   for (const file of files) {
     try {

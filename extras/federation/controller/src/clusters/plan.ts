@@ -35,8 +35,10 @@ export const withHealthResult = (
   streak: Streak | undefined,
   { kind }: Health,
   nowMs: number,
-): Streak =>
-  streak?.isReady === (kind === "ready") ? streak : { isReady: kind === "ready", sinceMs: nowMs };
+): Streak => {
+  const isReady = kind === "ready";
+  return streak?.isReady === isReady ? streak : { isReady, sinceMs: nowMs };
+};
 
 /**
  * Returns the Ready condition. It only changes after the failure or success threshold, so that a
@@ -155,7 +157,8 @@ export function computeTaints(
     desired.length > 0 &&
     desired.every(({ conditionType, operator, statusValues }) => {
       const status = findCondition(conditions, conditionType)?.status;
-      return status !== undefined && statusValues.includes(status) === (operator === "In");
+      if (status === undefined) return false;
+      return operator === "In" ? statusValues.includes(status) : !statusValues.includes(status);
     });
   for (const { spec } of policies.filter((policy) =>
     matchesCluster(cluster, policy.spec.targetClusters),

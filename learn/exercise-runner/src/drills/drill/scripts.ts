@@ -104,7 +104,8 @@ export class DrillScripts {
     return waitFor(clock, { intervalMs }, async ({ attempt }) => {
       const outcome = await this.attempt(owner, check.run);
       const isLast = clock.monotonic() - startMs >= timeoutMs && attempt + 1 >= minAttempts;
-      return outcome.passed === (expected === "passes") || isLast ? outcome : undefined;
+      const isAsExpected = expected === "passes" ? outcome.passed : !outcome.passed;
+      return isAsExpected || isLast ? outcome : undefined;
     });
   }
 }

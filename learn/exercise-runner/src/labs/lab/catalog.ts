@@ -29,7 +29,7 @@ export function readLabDir(
     }
   };
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));
-  const guide = read(`${language}.md`, (text) => checked(readGuide(text, language), lab));
+  const guide = read(`${language}.md`, (text) => validateGuide(readGuide(text, language), lab));
   if (language === "en") read("en.md", (text) => checkClaims(text, lab));
   return { dir, number: /^\d+/.exec(getDirectoryName(dir))?.[0] ?? "", lab, guide };
 }
@@ -37,7 +37,7 @@ export function readLabDir(
 const getDirectoryName = (dir: string): string => afterLast(dir, "/");
 
 /** Validates that the guide has a section for each step and a text for each question. */
-function checked(guide: Guide, { spec }: Lab): Guide {
+function validateGuide(guide: Guide, { spec }: Lab): Guide {
   if (guide.sections.length !== spec.steps.length) {
     throw new Error(
       `it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`,

@@ -38,11 +38,14 @@ function blockText(block: Block, colors: boolean): string {
     case "list":
       return block.items
         .map((item, i) =>
-          wrapped(`${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colors)}`, "  "),
+          wrapText(
+            `${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colors)}`,
+            "  ",
+          ),
         )
         .join("\n");
     default:
-      return wrapped(lineText(block.parts, colors), "");
+      return wrapText(lineText(block.parts, colors), "");
   }
 }
 
@@ -74,7 +77,7 @@ const styled = (format: Parameters<typeof styleText>[0], text: string, colors: b
  * Wraps text at word boundaries.
  * @param indent prefixes all lines but the first
  */
-function wrapped(text: string, indent: string): string {
+function wrapText(text: string, indent: string): string {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
     const longer = lines.length > 0 ? `${lines.at(-1)} ${word}` : word;

@@ -24,7 +24,8 @@ function parse(texts: string): Map<string, TypeText> {
     if (indent) {
       current?.fields.set(name, text);
     } else {
-      types.set(name, (current = { text, like, fields: new Map() }));
+      current = { text, like, fields: new Map() };
+      types.set(name, current);
     }
   }
   return types;
@@ -36,7 +37,8 @@ const COMMON = parse(common);
 function loadTypes(group: string): Map<string, TypeText> {
   let types = groups.get(group);
   if (!types) {
-    groups.set(group, (types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""))));
+    types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""));
+    groups.set(group, types);
   }
   return types;
 }

@@ -25,7 +25,7 @@ export const view = command({
     const { flags, env, print } = call;
     const config = await readConfig(call);
     const chosen = flags.minify
-      ? minified(config, flags.context || config["current-context"])
+      ? minifyConfig(config, flags.context || config["current-context"])
       : config;
     const shown = flags.raw ? chosen : withoutSecrets(chosen);
     print(
@@ -36,7 +36,7 @@ export const view = command({
   },
 });
 
-function minified(config: CompleteConfig, current: string): CompleteConfig {
+function minifyConfig(config: CompleteConfig, current: string): CompleteConfig {
   if (current === "") throw new CommandError("current-context must exist in order to minify");
   const context = config.contexts?.find(({ name }) => name === current);
   if (!context) throw new CommandError(`cannot locate context ${current}`);

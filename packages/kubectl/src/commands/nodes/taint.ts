@@ -65,7 +65,7 @@ export const taint = command({
 
     const report = await resultPrinter(call);
     for (const each of found) {
-      const { outcome, taints } = reorganized(each.object as Node, changes, flags.overwrite);
+      const { outcome, taints } = applyTaintChanges(each.object as Node, changes, flags.overwrite);
       const object: KubeObject = {
         ...each.object,
         spec: { ...(each.object["spec"] as object), taints },
@@ -154,7 +154,7 @@ function parseTaint(spec: string, path: string): Taint {
   return { key, effect, ...(value === "" ? {} : { value }) };
 }
 
-function reorganized(
+function applyTaintChanges(
   { metadata, spec }: Node,
   { add, remove }: Changes,
   overwrite: boolean,

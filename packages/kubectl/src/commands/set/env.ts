@@ -91,10 +91,10 @@ export const env = command({
 
         for (const container of chosen) {
           if (!flags.overwrite) rejectDuplicates(container, added);
-          const variables = changed(container.env ?? [], added, removed);
+          const variables = applyEnvChanges(container.env ?? [], added, removed);
           if (flags.list) {
             print(
-              `# ${object.kind} ${object.metadata.name}, container ${container.name}\n${listed(variables)}`,
+              `# ${object.kind} ${object.metadata.name}, container ${container.name}\n${formatVariables(variables)}`,
             );
           } else if (variables.length > 0) {
             container.env = variables;
@@ -165,7 +165,7 @@ function rejectDuplicates({ env = [] }: Container, added: readonly EnvVar[]): vo
 /**
  * Returns the variables after the additions and removals. Existing variables keep their positions.
  */
-function changed(
+function applyEnvChanges(
   before: readonly EnvVar[],
   added: readonly EnvVar[],
   removed: readonly string[],
@@ -176,7 +176,7 @@ function changed(
   return [...kept, ...added.filter(({ name }) => !kept.some((each) => each.name === name))];
 }
 
-function listed(variables: readonly EnvVar[]): string {
+function formatVariables(variables: readonly EnvVar[]): string {
   return variables
     .map(({ name, value = "", valueFrom }) =>
       valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`,

@@ -98,7 +98,10 @@ function evaluatePod(
   const findings = (levelVersion: LevelVersion): Finding[] => {
     const key = formatLevel(levelVersion);
     let found = cache.get(key);
-    if (!found) cache.set(key, (found = findViolations(levelVersion, subject)));
+    if (!found) {
+      found = findViolations(levelVersion, subject);
+      cache.set(key, found);
+    }
     return found;
   };
   const violates = (levelVersion: LevelVersion) =>

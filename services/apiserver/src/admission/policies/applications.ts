@@ -64,7 +64,10 @@ export function compiledOnce<P extends object, C>(compile: (policy: P) => C): (p
   const cache = new WeakMap<P, C>();
   return (policy) => {
     let compiled = cache.get(policy);
-    if (!compiled) cache.set(policy, (compiled = compile(policy)));
+    if (!compiled) {
+      compiled = compile(policy);
+      cache.set(policy, compiled);
+    }
     return compiled;
   };
 }

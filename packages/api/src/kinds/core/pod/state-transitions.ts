@@ -74,7 +74,7 @@ function restartsAfter(
   exitCode: number,
 ): boolean {
   const matches = ({ operator, values = [] }: { operator?: string; values?: number[] } = {}) =>
-    values.includes(exitCode) === (operator !== "NotIn");
+    operator === "NotIn" ? !values.includes(exitCode) : values.includes(exitCode);
   if (restartPolicyRules.some(({ exitCodes }) => matches(exitCodes))) return true;
   const policy = restartPolicy ?? spec.restartPolicy ?? "Always";
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);

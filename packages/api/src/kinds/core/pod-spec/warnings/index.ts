@@ -35,11 +35,14 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
   return [
     ...deprecations(spec, annotations, root),
     ...overlappingFiles(spec.volumes ?? []),
-    ...repeated(
+    ...warnAboutDuplicates(
       (spec.hostAliases ?? []).map(({ ip }) => ip ?? ""),
       (index) => `${at}.hostAliases[${index}].ip: duplicate ip`,
     ),
-    ...repeated(names, (index) => `${at}.imagePullSecrets[${index}].name: duplicate name`),
+    ...warnAboutDuplicates(
+      names,
+      (index) => `${at}.imagePullSecrets[${index}].name: duplicate name`,
+    ),
     ...[...names.keys()]
       .filter((index) => names[index] === "")
       .map((index) => `${at}.imagePullSecrets[${index}].name: invalid empty name ""`),
@@ -86,7 +89,7 @@ export function workloadWarnings(
 const firstIndexes = (names: readonly string[]): Map<string, number> =>
   new Map(names.map((name, index) => [name, index] as const).reverse());
 
-function repeated(names: readonly string[], text: (index: number) => string): string[] {
+function warnAboutDuplicates(names: readonly string[], text: (index: number) => string): string[] {
   const first = firstIndexes(names);
   const warnings: string[] = [];
   for (const [index, name] of names.entries()) {
