@@ -12,6 +12,14 @@ import type { Link } from "./sandbox.ts";
 
 const DEVICES = "/sys/class/net";
 const POLL_INTERVAL_MS = 1000;
+/** The interface flag that `ip link set up` sets; see netdevice(7). */
+const IFF_UP = 0x1;
+
+interface Interface extends Link {
+  /** The ifindex, which the kernel doesn't reuse for the next interface. */
+  index: string;
+  isUp: boolean;
+}
 
 /** What a container adds to the interface that its engine has given it. */
 export interface LinkSettings {
@@ -55,7 +63,7 @@ export class ContainerLink {
    * Returns the container's first Ethernet interface, or undefined while it is disconnected from
    * all networks.
    */
-  get link(): (Link & { index: string }) | undefined {
+  get link(): Interface | undefined {
     const [device] = readdirSync(DEVICES).filter((name) => /^eth\d+$/.test(name));
     const read = (file: string) => readFileSync(`${DEVICES}/${device}/${file}`, "utf8").trim();
     if (!device) return undefined;
@@ -63,6 +71,7 @@ export class ContainerLink {
       device,
       macAddress: read("address"),
       index: read("ifindex"),
+      isUp: (Number(read("flags")) & IFF_UP) !== 0,
     }));
   }
 
@@ -117,14 +126,16 @@ export class ContainerLink {
 
   private async reconcile(): Promise<void> {
     const { link, settings } = this;
-    if (!link || !settings || this.down) return;
+    // Docker brings a new interface up about 150 ms after it has named it. Until then, the interface
+    // would accept the addresses, but not the routes.
+    if (!link?.isUp || !settings || this.down) return;
     if (link.index === this.configured) return this.rememberRoutes(link);
     const restored = this.routes.commands.map((command) => `${command} dev ${link.device}`);
     await run(["sh", "-eu"], { stdin: linkScript(link, settings, restored) });
     this.configured = link.index;
   }
 
-  private async rememberRoutes(link: Link & { index: string }): Promise<void> {
+  private async rememberRoutes(link: Link): Promise<void> {
     const table = readFileSync("/proc/self/net/route", "utf8");
     if (table === this.routes.table) return;
     const lines = (await run(["ip", "-4", "route", "show", "dev", link.device])).split("\n");
