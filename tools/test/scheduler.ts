@@ -18,8 +18,8 @@ export interface Job {
   failFast?: boolean;
   /**
    * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU
-   * time that nothing else wants. A "browser" job waits for all clusters: Chromium has its own
-   * session, so it ignores niceness, and would slow them down.
+   * time that nothing else wants. A "browser" job ignores niceness, because Chromium has its own
+   * session. Beside a cluster, only one runs at a time, after the "default" jobs have started.
    */
   kind: "cluster" | "simulation" | "browser" | "default";
 }
@@ -186,7 +186,9 @@ export async function runJobs(
       const isTooEarly = isPending("cluster") && isPending("default");
       return !isTooEarly && count("simulation") < cpuCount;
     }
-    if (kind === "browser" && (isPending("cluster") || count("cluster") > 0)) return false;
+    if (kind === "browser" && (isPending("cluster") || count("cluster") > 0)) {
+      if (isPending("default") || count("browser") > 0) return false;
+    }
 
     const foreground = running.size - count("simulation");
     return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
