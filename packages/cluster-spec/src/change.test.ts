@@ -87,6 +87,23 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
   ]);
 });
 
+test("with a file and --workers, the file's workers keep their settings and count first", () => {
+  const planes = "- {role: control-plane}\n".repeat(3);
+  const file = `nodes:\n${planes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`;
+  const plan = (workers: number) => {
+    const { spec, toRemove, refused } = change({ workers }, file);
+    assert.deepEqual(refused, []);
+    const nodes = spec.nodes.slice(3);
+    assert.deepEqual(nodes[1]?.kubeletFlags, { "max-pods": "9" });
+    return { names: nodes.map(({ name }) => name).join(" "), toRemove };
+  };
+
+  assert.deepEqual(plan(1), { names: "worker1 worker2", toRemove: ["worker1"] });
+  assert.deepEqual(plan(2), { names: "worker1 worker2 big", toRemove: ["worker1"] });
+  assert.deepEqual(plan(3), { names: "worker1 worker2 big", toRemove: [] });
+  assert.deepEqual(plan(4), { names: "worker1 worker2 big worker3", toRemove: [] });
+});
+
 test("repeating the options of the first up changes nothing", () => {
   const flags = {
     cloud: true,

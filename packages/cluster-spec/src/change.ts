@@ -9,6 +9,7 @@ import { COMPONENT_NAMES, type ComponentName } from "./flags.ts";
 import { CLUSTER_FIELDS } from "./gen/fields.ts";
 import { planPools } from "./hollow-pools.ts";
 import { getResources } from "./resources.ts";
+import type { ClusterDocument } from "./schema.ts";
 import { type ClusterSpec, listCreatedAs, type NodeSpec, withNode } from "./spec.ts";
 import { type ClusterRecord, getRole } from "./status.ts";
 
@@ -40,11 +41,7 @@ export function planChange(cluster: ClusterRecord, desired: DesiredCluster): Cha
   const isKnown = [...sources, release?.version].includes(document.upstream);
   const upgradeTo = release && !isKnown ? document.upstream : undefined;
 
-  const named = document.nodes
-    ? matchNodes(before, buildNodes(document.nodes), refused)
-    : { nodes: before.nodes, toRemove: [] };
-  const { nodes, toRemove } =
-    document.workers === undefined ? named : resize(before.nodes, document.workers);
+  const { nodes, toRemove } = planNodes(before, document, refused);
 
   const hollow = planPools(
     before.hollowPools ?? [],
@@ -147,6 +144,34 @@ function listKubeadmChanges(
     ...settings.map((what) => `${what} cannot be changed, because kubeadm writes the nodes' files`),
     ...members.map(({ name }) => `${name} can only be removed after: kubeadm reset`),
   ];
+}
+
+/**
+ * Plans the nodes from the document's list of nodes and its number of workers. If it has both, the
+ * listed workers count first, as they do when a cluster is created. Existing workers then fill the
+ * remaining places before any worker is added.
+ */
+function planNodes(
+  before: ClusterSpec,
+  { nodes, workers }: ClusterDocument,
+  refused: string[],
+): { nodes: NodeSpec[]; toRemove: string[] } {
+  if (workers === undefined) {
+    return nodes
+      ? matchNodes(before, buildNodes(nodes), refused)
+      : { nodes: before.nodes, toRemove: [] };
+  }
+  if (!nodes) return resize(before.nodes, workers);
+
+  const listed = buildNodes(nodes);
+  const surplus = resize(listed, workers).toRemove;
+  const desired = listed.filter(({ name }) => !surplus.includes(name));
+  const matched = matchNodes(before, desired, refused);
+  const remainingPlaces = workers - desired.filter(({ role }) => role === "worker").length;
+  return {
+    nodes: resize(matched.nodes, workers).nodes,
+    toRemove: matched.toRemove.slice(remainingPlaces),
+  };
 }
 
 /**
