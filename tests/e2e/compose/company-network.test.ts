@@ -38,15 +38,10 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
       connect(Number(registry.host.split(":")[1]), "127.0.0.1"),
     );
   });
-  // All containers can reach the host at this address.
-  const host = (
-    await ok("docker", [
-      "network",
-      "inspect",
-      "bridge",
-      "--format={{(index .IPAM.Config 0).Gateway}}",
-    ])
-  ).trim();
+  // All containers can reach the host at this address. `docker network inspect` omits it until the
+  // engine has been restarted.
+  const host = /inet ([\d.]+)/.exec(await ok("ip", ["-4", "address", "show", "docker0"]))?.[1];
+  assert.ok(host, "Docker's default bridge has an address");
   await once(proxy.listen(0, host), "listening");
   t.after(async () => {
     await removeCluster();

@@ -51,8 +51,10 @@ const CONTROLLERS = [
 
 /** Starts what kubeadm expects on a host. Everything exits when the host is powered off. */
 export async function prepareUpstreamNode(host: Host): Promise<void> {
-  // Upstream's kubelet exits unless it can set global sysctls, such as vm.overcommit_memory.
+  // Upstream's kubelet exits unless it can set global sysctls, such as vm.overcommit_memory. For
+  // the controller manager, it creates a directory in /usr/libexec, which is read-only here.
   await host.sh(`mount -o remount,bind,rw /proc/sys
+mount -t tmpfs tmpfs /usr/libexec
 rm -rf /etc/cni/net.d
 mkdir -p /etc/containerd /etc/cni/net.d /var/lib/kubelet /run/containerd
 cat > /etc/containerd/config.toml <<'END'
