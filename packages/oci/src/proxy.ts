@@ -17,7 +17,10 @@ export function readProxies(env: Readonly<Record<string, string | undefined>>): 
   return { https: value("HTTPS_PROXY"), http: value("HTTP_PROXY"), no: value("NO_PROXY") };
 }
 
-/** Returns the proxy URL for a connection, or undefined for a direct one. Follows Go's rules. */
+/**
+ * Returns the proxy URL for a connection, or undefined for a direct one. Follows Go's rules.
+ * @throws Error if that proxy's address is invalid
+ */
 export function proxyFor(
   host: string,
   port: number,
@@ -29,7 +32,10 @@ export function proxyFor(
   if (!proxy || name === "localhost" || name === "::1" || name.startsWith("127.")) return undefined;
   const entries = proxies.no.split(",").map((entry) => entry.trim().toLowerCase());
   if (entries.some((entry) => entry !== "" && isExempt(entry, name, port))) return undefined;
-  return new URL(proxy.includes("://") ? proxy : `http://${proxy}`);
+  const url = URL.parse(proxy.includes("://") ? proxy : `http://${proxy}`);
+  // The message omits the value, which may contain a password.
+  if (!url) throw new Error(`invalid proxy address in ${secure ? "HTTPS_PROXY" : "HTTP_PROXY"}`);
+  return url;
 }
 
 function isExempt(entry: string, name: string, port: number): boolean {
