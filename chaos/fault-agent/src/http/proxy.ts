@@ -180,6 +180,8 @@ export class HttpProxy {
       // node:http also takes a flat list, which its types lack
       headers: headers.flat() as unknown as Record<string, string>,
       setHost: false,
+      // Most clients accept header lines that end in a bare LF, as CGI scripts often write them.
+      insecureHTTPParser: true,
     });
     const reply = new Promise<IncomingMessage>((resolve, reject) =>
       upstream.once("response", resolve).once("error", reject),
