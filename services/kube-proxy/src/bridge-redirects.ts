@@ -1,14 +1,28 @@
 import type { Node } from "@flotilla/api";
-import type { Logger } from "@flotilla/base";
+import { getIpFamily, type Logger } from "@flotilla/base";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
-import { type Bridge, podBridges, redirectRule } from "./pod-bridges.ts";
+import { type Bridge, enableBridgeNetfilter, listPodBridges } from "./pod-bridges.ts";
 
 const TABLE = "flotilla-bridge-redirects";
 
 /**
- * Redirects bridged pod-to-pod traffic through the node's IP stack, as a substitute for
- * br_netfilter. Otherwise a pod reached through a Service would respond directly over the bridge,
- * and the kernel couldn't reverse the NAT.
+ * Makes the traffic between the pods on these bridges pass the hooks of the node's IP stack. Where
+ * br_netfilter is missing, rules address that traffic to the node, which then routes it.
+ * @throws Error if the kernel can do neither
+ */
+export async function redirectBridges(bridges: readonly Bridge[]): Promise<void> {
+  if (bridges.length === 0 || enableBridgeNetfilter()) return;
+  await runNft(redirectTable(bridges)).catch((cause: Error) => {
+    throw new Error(
+      `the module br_netfilter isn't loaded, and the kernel rejects rules for bridges (${cause.message})`,
+      { cause },
+    );
+  });
+}
+
+/**
+ * Keeps the node's bridges redirected. Otherwise a pod reached through a Service would respond
+ * directly over the bridge, and the kernel couldn't reverse the NAT.
  */
 export class BridgeRedirects {
   private readonly log: Logger;
@@ -34,12 +48,12 @@ export class BridgeRedirects {
    * @returns whether `missing` may have changed
    */
   async sync(node: Node | undefined): Promise<boolean> {
-    const bridges = podBridges(node);
+    const bridges = enableBridgeNetfilter() ? [] : listPodBridges(node);
     if (JSON.stringify(bridges) === JSON.stringify(this.bridges)) return false;
     this.bridges = bridges;
     const before = this.accepted;
     try {
-      await runNft(redirectTable(bridges));
+      await redirectBridges(bridges);
       this.accepted = true;
     } catch (error) {
       this.log.warn("cannot preserve client IPs for same-node traffic", {
@@ -60,7 +74,7 @@ table bridge ${TABLE} {
     type filter hook prerouting priority dstnat;
     meta pkttype { broadcast, multicast } accept
     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
-    ${bridges.map((bridge) => redirectRule(bridge)).join("\n    ")}
+    ${bridges.map(redirectRule).join("\n    ")}
   }
   # ICMP redirects would make pods bypass the IP stack again.
   chain output {
@@ -70,3 +84,8 @@ table bridge ${TABLE} {
   }
 }
 `;
+
+function redirectRule({ range, mac }: Bridge): string {
+  const ip = getIpFamily(range) === "IPv4" ? "ip" : "ip6";
+  return `${ip} saddr ${range} ${ip} daddr ${range} ether daddr set ${mac} meta pkttype set host accept`;
+}

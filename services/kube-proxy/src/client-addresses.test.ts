@@ -6,13 +6,13 @@ import { promisify } from "node:util";
 import { getExceptions } from "./client-addresses.ts";
 
 test("connections are masqueraded if the endpoint's responses couldn't be routed back", () => {
-  const bridge = { range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
+  const bridge = { name: "cni0", range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
   assert.deepEqual(getExceptions(["10.244.0.0/16", "fd00:10:244::/56"], [bridge]), {
     IPv4: [
-      "ip daddr != { 10.244.0.0/16 } fib daddr type != local",
+      'ip daddr != { 10.244.0.0/16 } oifname != "lo"',
       "ip saddr 250.244.1.0/24 ip daddr 10.244.1.0/24",
     ],
-    IPv6: ["ip6 daddr != { fd00:10:244::/56 } fib daddr type != local"],
+    IPv6: ['ip6 daddr != { fd00:10:244::/56 } oifname != "lo"'],
   });
   assert.deepEqual(getExceptions([], []), { IPv4: [], IPv6: [] });
 });

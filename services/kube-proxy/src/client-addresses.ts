@@ -51,7 +51,7 @@ export function getExceptions(
       .map(({ range }) => range)
       .filter((range) => getIpFamily(range) === family);
     return [
-      ...(pods.length > 0 ? [`${ip} daddr != { ${pods.join(", ")} } fib daddr type != local`] : []),
+      ...(pods.length > 0 ? [`${ip} daddr != { ${pods.join(", ")} } oifname != "lo"`] : []),
       ...ranges.map(
         (range) =>
           `${ip} saddr ${formatCidr(getAliasRange(mustParseCidr(range)))} ${ip} daddr ${range}`,

@@ -23,8 +23,8 @@ test("a receiver drops the frames of one sender, or of all", () => {
 
 test("partial loss can be limited to certain ports", () => {
   assert.deepEqual(rules({ toPorts: [2379, 2380], fromPorts: [6443] }, 300), [
-    'iifname "eth0" ether daddr me tcp dport { 2379, 2380 } numgen random mod 1000 < 300 counter drop',
-    'iifname "eth0" ether daddr me tcp sport { 6443 } numgen random mod 1000 < 300 counter drop',
+    'iifname "eth0" ether daddr me tcp dport { 2379, 2380 } meta random < 1288490189 counter drop',
+    'iifname "eth0" ether daddr me tcp sport { 6443 } meta random < 1288490189 counter drop',
   ]);
 });
 

@@ -38,7 +38,9 @@ export function lossRules(
   link: Link | undefined,
   agentPort?: number,
 ): string {
-  const sampling = lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "";
+  // `meta random` has 32 bits. Unlike `numgen`, it is part of every kernel that has nftables.
+  const threshold = Math.round((lossPermille / 1000) * 2 ** 32);
+  const sampling = lossPermille < 1000 ? ` meta random < ${threshold}` : "";
   // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between
   // nodes.
   const received = link ? `iifname "${link.device}" ether daddr ${link.macAddress}` : "";

@@ -3,6 +3,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { useDesktopNft } from "@flotilla/testing/desktop-kernel.ts";
 
 /** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
@@ -10,7 +11,10 @@ const SCRIPT_PATH = fileURLToPath(new URL("../testing/kernel-mode.ts", import.me
 const can = (...command: string[]) => spawnSync("unshare", [...UNSHARE, ...command]).status === 0;
 const skip = can("nft", "list", "tables") ? false : "needs nft and network namespaces";
 
-test("the kernel forwards connections to Services", { skip }, async () => {
+test("the kernel forwards connections to Services, with what Docker Desktop has", {
+  skip,
+}, async () => {
+  using _nft = useDesktopNft();
   const { stdout } = await promisify(execFile)("unshare", [
     ...UNSHARE,
     process.execPath,

@@ -198,11 +198,14 @@ function renderChains(
   const service = `${table} daddr . meta l4proto . th dport`;
   const client = `${table} saddr . ${service}`;
   const forward = `meta l4proto { tcp, udp } dnat ${table} to meta mark map @endpoints`;
+  // Upstream uses the expressions `numgen` and `fib`, which Docker Desktop's kernel may lack.
   const pick = (size: number, offset = "") => [
-    `meta mark set numgen random mod ${size}${offset}`,
+    `meta mark set jhash meta random mod ${size}${offset}`,
     `meta mark set ${service} . meta mark map @choices`,
   ];
-  const outside = `${pods.length > 0 ? `${table} saddr != { ${pods.join(", ")} } ` : ""}fib saddr type != local`;
+  const notFromPod = pods.length > 0 ? `${table} saddr != { ${pods.join(", ")} } ` : "";
+  // The node's own packets have no incoming interface.
+  const outside = `${notFromPod}meta iif != 0`;
   const choose = [`${service} vmap @services`, `${service} vmap @insiders`];
   const preserveSourceIp = `snat to ${table} saddr`;
   const reject = (condition: string) => [
@@ -242,10 +245,8 @@ function renderChains(
       `oifname "lo" ${preserveSourceIp}`,
       `${table} saddr . ${table} daddr @selves masquerade`,
       ...bridgedRanges.map((range) => `${table} saddr ${range} ${table} daddr ${range} masquerade`),
-      // Destinations outside the pod network have no route to pods.
-      ...(pods.length > 0
-        ? [`${table} daddr != { ${pods.join(", ")} } fib daddr type != local masquerade`]
-        : []),
+      // Destinations outside this node and the pod network have no route to pods.
+      ...(pods.length > 0 ? [`${table} daddr != { ${pods.join(", ")} } masquerade`] : []),
       `meta mark and ${MASQUERADE_MARK} != 0 masquerade`,
       `meta mark and ${PRESERVE_SOURCE_MARK} != 0 ${preserveSourceIp}`,
       ...(pods.length > 0 ? [`${table} saddr { ${pods.join(", ")} } ${preserveSourceIp}`] : []),

@@ -13,10 +13,7 @@ import type { ServiceAddress } from "./services.ts";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"] as const;
 const OUTSIDE = ["192.0.2.1", "192.0.2.200", "8.8.8.8"];
-const BRIDGES = ["10.244.1.0/24", "fd00:244:0:1::/64"].map((range) => ({
-  range,
-  mac: "0a:58:00:00:00:01",
-}));
+const BRIDGES = ["cni0"];
 
 /**
  * Generates random policies, pods and Services from a few labels, ports and CIDRs, so that many of
@@ -233,7 +230,7 @@ test("pods' IPv6 addresses are isolated like their IPv4 addresses, unless the no
     [...dual.sets.get("ip6 ingress")!.elements],
     [[...dual.sets.get("ip ingress")!.elements][0]!.replace("10.244.1.2", "fd00::2")],
   );
-  assert.deepEqual([...render(compiled, BRIDGES).chains.keys()], ["ip", "bridge"]);
+  assert.deepEqual([...render(compiled, BRIDGES).chains.keys()], ["ip"]);
 });
 
 test("a new pod changes only elements of sets", () => {

@@ -32,7 +32,7 @@ async function setUp(t: TestContext) {
 
   const scripts: string[] = [];
   const events: string[] = [];
-  const broken = { message: "" };
+  const broken = { message: "", bridges: "" };
   const stop = new AbortController();
   t.after(() => stop.abort());
 
@@ -63,6 +63,9 @@ async function setUp(t: TestContext) {
         scripts.push(script);
       },
       bridges: () => [],
+      async redirectBridges() {
+        if (broken.bridges) throw new Error(broken.bridges);
+      },
       families: () => ["IPv4"],
     },
     "n1",
@@ -156,4 +159,16 @@ test("a policy that the kernel can't enforce gets an event and is retried", asyn
   await advance();
   assert.match(scripts.at(-1)!, /chain forward/);
   assert.equal(events.length, 1);
+});
+
+test("a kernel that can't filter within a bridge still gets the rules, and the policy an event", async (t) => {
+  const { api, enforcer, scripts, events, broken, advance } = await setUp(t);
+  await api.create(NetworkPolicies, DENY);
+  broken.bridges = "no br_netfilter";
+  await enforcer.start();
+  await advance();
+  assert.match(scripts.at(-1)!, /10\.244\.1\.2 : jump ingress_/);
+  assert.deepEqual(events, [
+    "Warning NotEnforced deny: node n1 can't enforce this policy between its own pods: no br_netfilter",
+  ]);
 });

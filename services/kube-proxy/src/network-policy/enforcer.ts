@@ -4,7 +4,7 @@ import { type Clock, type IpFamily, type Logger, Mutex, type Timer } from "@flot
 import type { EventRecorder, Informer } from "@flotilla/client";
 import { allBackends, type Rule } from "@flotilla/forwarding";
 import { splitHostPort } from "@flotilla/forwarding/dial.ts";
-import type { Ruleset } from "../nft/ruleset.ts";
+import { buildLayers, type Ruleset } from "../nft/ruleset.ts";
 import { change, removeAll } from "../nft/script.ts";
 import type { Bridge } from "../pod-bridges.ts";
 import { compile } from "./compile.ts";
@@ -28,6 +28,8 @@ export interface EnforcerDeps {
   nft(script: string): Promise<void>;
   /** Returns the node's pod bridges. */
   bridges(node: Node | undefined): Bridge[];
+  /** Makes the rules see the traffic within these bridges. Rejects with the reason if it can't. */
+  redirectBridges(bridges: readonly Bridge[]): Promise<void>;
   /** Returns the node's IP families. */
   families(): IpFamily[];
 }
@@ -213,21 +215,26 @@ export class Enforcer {
         .map(({ host, port }) => ({ ip: host, port })),
     }));
     const bridges = deps.bridges(objects.nodes.lister.get(node));
-    this.write(render(compile(inputs, { node, nodes, services }), bridges, deps.families()));
+    const compiled = compile(inputs, { node, nodes, services });
+    const podInterfaces = bridges.map(({ name }) => name);
+    this.write(render(compiled, podInterfaces, deps.families()), bridges);
     this.syncDurationMs = deps.clock.monotonic() - startMs;
   }
 
-  private write(next: Ruleset): void {
+  private write(next: Ruleset, bridges: readonly Bridge[]): void {
     void this.mutex.runExclusive(async () => {
       const script = change(this.applied, next);
       if (!script || !this.watching) return;
       this.applied = undefined;
+      let unenforced = "between pods, only for Services";
       try {
         await this.deps.nft(script);
+        unenforced = "between its own pods";
+        await this.deps.redirectBridges(bridges);
         this.applied = next;
         this.lastEventMs = Number.NEGATIVE_INFINITY;
       } catch (error) {
-        this.failed((error as Error).message);
+        this.reportFailure(unenforced, (error as Error).message);
       }
     });
   }
@@ -235,26 +242,23 @@ export class Enforcer {
   private clear(): void {
     void this.mutex.runExclusive(async () => {
       this.applied = undefined;
+      const tables = buildLayers(this.deps.families()).map(({ table }) => table);
       await this.deps
-        .nft(
-          removeAll(TABLE, [
-            ...this.deps.families().map((family) => (family === "IPv4" ? "ip" : "ip6")),
-            "bridge",
-          ]),
-        )
+        .nft(removeAll(TABLE, tables))
         .catch((error: Error) =>
           this.deps.log.debug("could not remove policy rules", { error: error.message }),
         );
     });
   }
 
-  private failed(message: string): void {
+  /** @param unenforced the traffic that policies don't apply to, such as "between its own pods" */
+  private reportFailure(unenforced: string, message: string): void {
     const { clock, log, events, policies } = this.deps;
     this.scheduleSync(RETRY_MS);
     if (clock.monotonic() - this.lastEventMs < EVENT_INTERVAL_MS) return;
     this.lastEventMs = clock.monotonic();
     log.error("network policies are not enforced", { error: message });
-    const text = `node ${this.node} can't enforce this policy between pods, only for Services: ${message}`;
+    const text = `node ${this.node} can't enforce this policy ${unenforced}: ${message}`;
     for (const policy of policies.lister.list()) events.event(policy, "Warning", REASON, text);
   }
 }

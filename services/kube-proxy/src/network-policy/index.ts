@@ -7,8 +7,9 @@ import {
   type Informer,
 } from "@flotilla/client";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
+import { redirectBridges } from "../bridge-redirects.ts";
 import { nodeFamilies } from "../node-addresses.ts";
-import { podBridges } from "../pod-bridges.ts";
+import { listPodBridges } from "../pod-bridges.ts";
 import { Enforcer } from "./enforcer.ts";
 
 interface CreateEnforcerDeps {
@@ -32,7 +33,15 @@ export function createEnforcer(deps: CreateEnforcerDeps, node: string): Enforcer
     };
   };
   return new Enforcer(
-    { ...deps, events, startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies },
+    {
+      ...deps,
+      events,
+      startInformers,
+      nft: runNft,
+      bridges: listPodBridges,
+      redirectBridges,
+      families: nodeFamilies,
+    },
     node,
   );
 }

@@ -1,14 +1,5 @@
 import { beforeFirst, formatCidr, getIpFamily, type IpFamily, type IpRange } from "@flotilla/base";
-import {
-  buildLayers,
-  chain,
-  IPV6,
-  type Layer,
-  type NftSet,
-  type Ruleset,
-  type TableFamily,
-} from "../nft/ruleset.ts";
-import { type Bridge, redirectRule } from "../pod-bridges.ts";
+import { buildLayers, chain, type Layer, type NftSet, type Ruleset } from "../nft/ruleset.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";
 import type { Compiled } from "./compile.ts";
 import type { Grant } from "./grants.ts";
@@ -54,32 +45,27 @@ const buildBackwardExprs = ({ table }: Layer): ConnectionExprs => ({
  *   if the first packet seen came from the server.
  * - `services` blocks clients that may not use any endpoint of a Service. Traffic to Service IPs is
  *   forwarded to kube-proxy's network namespace, and NodePort traffic hits the input hook.
- * - The `bridge` table redirects same-node pod traffic through the IP stack, if it would otherwise
- *   bypass the other rules.
+ * - `spoofed` drops the packets of pods that pretend to be a node, which no policy would stop.
+ *
+ * The rules only see the traffic between pods on one bridge after `redirectBridges`.
+ * @param podInterfaces the names of the node's interfaces that have an address in its pod CIDRs
  */
 export function render(
   compiled: Compiled,
-  bridges: readonly Bridge[],
+  podInterfaces: readonly string[],
   families: readonly IpFamily[] = ["IPv4"],
 ): Ruleset {
   const layers = buildLayers(families);
   const sets = new Map<string, NftSet>();
   for (const layer of layers) {
     for (const [name, set] of buildSets(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
-    const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter(
-      (ip) => getIpFamily(ip) === layer.family,
-    );
-    sets.set(`bridge isolated_${layer.table}`, {
-      type: layer.address,
-      elements: new Set(isolated),
+    sets.set(`${layer.table} pod_interfaces`, {
+      type: "ifname",
+      elements: new Set(podInterfaces.map((name) => `"${name}"`)),
     });
   }
-  const chains = layers.map((layer) => [layer.table, ipChains(compiled, layer)] as const);
-  return {
-    table: TABLE,
-    sets,
-    chains: new Map<TableFamily, string>([...chains, ["bridge", bridgeChains(bridges, layers)]]),
-  };
+  const chains = new Map(layers.map((layer) => [layer.table, ipChains(compiled, layer)]));
+  return { table: TABLE, sets, chains };
 }
 
 /** Returns the sets of one IP family, by name. */
@@ -139,7 +125,8 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
   return [
     chain("spoofed", [
       "type filter hook prerouting priority filter",
-      `${table} saddr @nodes fib saddr . iif oif missing drop`,
+      // A tunnel may have an address in the pod CIDR too, and carries the packets of other nodes.
+      `${table} saddr @nodes iifname @pod_interfaces meta iifkind { "bridge", "veth" } drop`,
     ]),
     chain("forward", [
       "type filter hook forward priority filter",
@@ -161,8 +148,6 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
       `${table} saddr vmap @service_clients`,
       `${to} vmap @services`,
     ]),
-    // Routing between pods on the same bridge makes the kernel send ICMP redirects.
-    chain("output", ["type filter hook output priority filter", `${layer.redirect} drop`]),
     chain("reversed", policyChecks(backward)),
     ...sorted(chains).flatMap(([name, grants]) =>
       [forward, backward].map((ends) =>
@@ -186,27 +171,6 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
       chain(`${name}_services`, [`${to} @${name}_forbidden drop`]),
     ),
   ].join("\n");
-}
-
-function bridgeChains(bridges: readonly Bridge[], layers: readonly Layer[]): string {
-  const redirect = layers.flatMap(({ family, table }) =>
-    bridges
-      .filter(({ range }) => getIpFamily(range) === family)
-      .flatMap((bridge) =>
-        ["saddr", "daddr"].map((end) =>
-          redirectRule(bridge, `${table} ${end} @isolated_${table} `),
-        ),
-      ),
-  );
-  return chain("same_node", [
-    "type filter hook prerouting priority dstnat",
-    "meta pkttype { broadcast, multicast } accept",
-    // Neighbor Discovery packets must not be routed (RFC 4861).
-    ...(layers.includes(IPV6)
-      ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept"]
-      : []),
-    ...redirect,
-  ]);
 }
 
 function grantRule(

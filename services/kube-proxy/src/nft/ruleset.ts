@@ -1,11 +1,8 @@
 import { createHash } from "node:crypto";
 import type { IpFamily } from "@flotilla/base";
 
-/**
- * The families of tables in nftables: "ip" for IPv4, "ip6" for IPv6, and "bridge" for packets that
- * only pass a bridge.
- */
-export type TableFamily = "ip" | "ip6" | "bridge";
+/** The families of tables in nftables: "ip" for IPv4, and "ip6" for IPv6. */
+export type TableFamily = "ip" | "ip6";
 
 /** A set or map of nftables. Its elements can change without touching the rules that use it. */
 export interface NftSet {
@@ -30,22 +27,11 @@ export interface Ruleset {
 /** The nftables keywords of an IP family. */
 export interface Layer {
   family: IpFamily;
-  table: "ip" | "ip6";
+  table: TableFamily;
   address: string;
-  redirect: string;
 }
-export const IPV4: Layer = {
-  family: "IPv4",
-  table: "ip",
-  address: "ipv4_addr",
-  redirect: "icmp type redirect",
-};
-export const IPV6: Layer = {
-  family: "IPv6",
-  table: "ip6",
-  address: "ipv6_addr",
-  redirect: "icmpv6 type nd-redirect",
-};
+const IPV4: Layer = { family: "IPv4", table: "ip", address: "ipv4_addr" };
+const IPV6: Layer = { family: "IPv6", table: "ip6", address: "ipv6_addr" };
 export const buildLayers = (families: readonly IpFamily[]): Layer[] =>
   [IPV4, IPV6].filter(({ family }) => families.includes(family));
 
