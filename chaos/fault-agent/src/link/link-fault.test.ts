@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { eventually } from "@flotilla/testing";
+import { useDesktopNft } from "@flotilla/testing/desktop-kernel.ts";
 import { skipReason, TwoNetworks } from "../testing/two-networks.ts";
 import { startLinkFault } from "./link-fault.ts";
 
@@ -20,9 +21,8 @@ process.stdin.on("data", () => {
   socket.once("data", () => console.log(performance.now() - start));
 });`;
 
-test("an established connection is delayed during the fault, and the network is clean afterward", {
-  skip: skipReason,
-}, async (t) => {
+/** Delays an established connection with one fault and then with two, and heals them. */
+async function delayConnection(t: TestContext): Promise<void> {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
 
@@ -51,7 +51,21 @@ test("an established connection is delayed during the fault, and the network is 
   assert.ok((await send()) >= 299);
   assert.ok(running.effect().hits > 0);
 
+  const second = await startLinkFault({ ...deps, id: "more" }, { interfaces, fault });
+  assert.ok((await send()) >= 598, "a packet passes through both faults");
   await running.stop();
+  assert.ok((await send()) >= 299, "the second fault outlasts the first");
+
+  await second.stop();
   await eventually("the connection is as fast as before", async () => (await send()) < 299);
   assert.equal(networks.run(a, "nft", "list", "ruleset"), "");
+  assert.equal(networks.run(a, "tc", "filter", "show", "dev", "eth0", "egress"), "");
+}
+
+const options = { skip: skipReason };
+test("faults delay an established connection, and leave no rules behind", options, delayConnection);
+
+test("they also do where nftables can't forward packets, as in WSL 2", options, async (t) => {
+  using _nft = useDesktopNft();
+  await delayConnection(t);
 });

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 
-const hasTools = ["nft", "ip", "unshare", "nsenter"].every(
+const hasTools = ["nft", "ip", "tc", "unshare", "nsenter"].every(
   (tool) => spawnSync(tool, ["--version"]).error === undefined,
 );
 

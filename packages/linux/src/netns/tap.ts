@@ -1,10 +1,9 @@
 import { closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { ioctl, socket } from "../syscalls.ts";
+import { buildInterfaceRequest } from "./interface-request.ts";
 import { inNetwork } from "./namespace.ts";
 
-const IFREQ_BYTES = 40;
-const IFNAMSIZ = 16;
 const IFF_TAP = 0x0002;
 const IFF_NO_PI = 0x1000;
 const IFF_UP = 1;
@@ -47,7 +46,7 @@ export function openTap(name: string, network: string, receive: Receive): { clos
 function create(name: string): number {
   const descriptor = openSync("/dev/net/tun", "r+");
   try {
-    ioctl(descriptor, TUNSETIFF, request(name, IFF_TAP | IFF_NO_PI));
+    ioctl(descriptor, TUNSETIFF, buildInterfaceRequest(name, IFF_TAP | IFF_NO_PI));
     disableIpv6(name);
     bringUp(name);
     return descriptor;
@@ -66,18 +65,10 @@ function create(name: string): number {
 function bringUp(name: string): void {
   const descriptor = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC);
   try {
-    ioctl(descriptor, SIOCSIFFLAGS, request(name, IFF_UP));
+    ioctl(descriptor, SIOCSIFFLAGS, buildInterfaceRequest(name, IFF_UP));
   } finally {
     closeSync(descriptor);
   }
-}
-
-/** Builds a struct ifreq with an interface's name and flags. */
-function request(name: string, flags: number): Buffer {
-  const bytes = Buffer.alloc(IFREQ_BYTES);
-  bytes.write(name, 0, IFNAMSIZ - 1, "latin1");
-  bytes.writeUInt16LE(flags, IFNAMSIZ);
-  return bytes;
 }
 
 /**
