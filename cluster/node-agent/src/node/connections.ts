@@ -1,4 +1,5 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { readFileSync, writeFileSync } from "node:fs";
+import { type Clock, sleep, waitFor } from "@flotilla/base";
 import { watchTcpConnections } from "@flotilla/linux/conntrack.ts";
 import { run } from "@flotilla/process/command.ts";
 import type { ConnectionEvents } from "@flotilla/rpc/node";
@@ -35,7 +36,7 @@ export async function watchConnections(
  * otherwise keep retransmitting their FINs, and peers would get them as soon as the link is back.
  * The node's link must be down.
  */
-export async function forgetConnections(): Promise<void> {
+export async function forgetConnections(clock: Clock): Promise<void> {
   // A pod's network namespace lives as long as one of its sockets does.
   const veths = (await run(["ip", "-oneline", "link", "show", "type", "veth"])).matchAll(
     /^\d+: ([^@:]+)/gm,
@@ -49,6 +50,35 @@ export async function forgetConnections(): Promise<void> {
     stdin: commands.join(""),
   });
 
+  if (await hasClosingConnections()) await expireClosingConnections(clock);
+
   // FINs that were sent while the link was down wait for an ARP reply for three seconds.
   await run(["ip", "neighbor", "flush", "all"]);
+}
+
+/** Returns whether a connection has sent a FIN that wasn't acknowledged. */
+async function hasClosingConnections(): Promise<boolean> {
+  const states = ["fin-wait-1", "closing", "last-ack"].flatMap((state) => ["state", state]);
+  return (await run(["ss", "--no-header", "--tcp", "--numeric", ...states])).trim() !== "";
+}
+
+/** How often a connection whose process is gone retransmits. Each network namespace has its own. */
+const ORPHAN_RETRIES = "/proc/sys/net/ipv4/tcp_orphan_retries";
+const EXPIRY_TIMEOUT_MS = 5000;
+
+/**
+ * Makes closing connections give up after their first retransmissions, which takes about a second.
+ * This replaces `ss --kill`, which does nothing without CONFIG_INET_DIAG_DESTROY, as in WSL 2.
+ * @throws Error if some of them remain
+ */
+async function expireClosingConnections(clock: Clock): Promise<void> {
+  const retries = readFileSync(ORPHAN_RETRIES, "utf8");
+  writeFileSync(ORPHAN_RETRIES, "1");
+  try {
+    const options = { intervalMs: 100, timeoutMs: EXPIRY_TIMEOUT_MS };
+    const areGone = await waitFor(clock, options, async () => !(await hasClosingConnections()));
+    if (!areGone) throw new Error("the kernel has kept some closing connections");
+  } finally {
+    writeFileSync(ORPHAN_RETRIES, retries);
+  }
 }

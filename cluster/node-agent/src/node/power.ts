@@ -308,7 +308,7 @@ export class Power {
 
   private async forgetConnections(): Promise<void> {
     await this.kernel
-      .forgetConnections()
+      .forgetConnections(this.deps.clock)
       .catch((error) => this.deps.log.warn("peers may still see connections close", { error }));
   }
 
