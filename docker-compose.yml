@@ -16,7 +16,6 @@ x-container: &container
   cap_add: [NET_ADMIN, SYS_ADMIN, SYS_NICE, SYS_PTRACE]
   security_opt: ["apparmor=unconfined", "seccomp=unconfined", "label=disable"]
   device_cgroup_rules: ["c 10:200 rwm", "c 10:229 rwm", "c 10:237 rwm", "b 7:* rwm"] # /dev/net/tun, /dev/fuse, and loop devices. A node's agent narrows these to its own
-  devices: ["/dev/fuse:/dev/fuse"] # Podman ignores those rules, and the workspace needs this device
   restart: unless-stopped
   stop_grace_period: 30s
 

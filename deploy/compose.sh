@@ -14,6 +14,7 @@ share_workspace() {
   # Without caches, a file that was saved on the host is current immediately.
   bindfs --map="$user/0:@$group/@0" -o attr_timeout=0,entry_timeout=0 "$WORKSPACE" "$WORKSPACE" && cd "$WORKSPACE" && return
   echo "The workspace can't be shared, because that needs FUSE. On the host, run: sudo modprobe fuse" >&2
+  echo "With Podman, the containers also need the device /dev/fuse. See docs/guides/docker.md#podman." >&2
   return 1
 }
 

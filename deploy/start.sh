@@ -31,7 +31,7 @@ own_system() {
   [ -w $FORWARDING ] || { explain_rights "change its network's sysctls"; return 1; }
   # Delayed and corrupted packets pass through this device. It gets its own mount, because Flotilla's runtime mounts /dev with nodev.
   [ -e /dev/net/tun ] || { mkdir -p /dev/net && mount -t tmpfs -o mode=755 tmpfs /dev/net && mknod /dev/net/tun c 10 200; }
-  # Disk faults need this device. Whether it can be opened is up to the container's device rules.
+  # Disk faults and the workspace need this device. Whether it can be opened is up to the container's device rules.
   [ -e /dev/fuse ] || mknod -m 600 /dev/fuse c 10 229
   [ -e $root/cgroup.controllers ] || return 0
   # In cgroup v2, a cgroup that delegates controllers can't contain processes, so all of them are moved.

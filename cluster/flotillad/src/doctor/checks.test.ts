@@ -4,18 +4,20 @@ import { DEFAULT_NETWORK, defaultNodes } from "@flotilla/cluster-spec";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import { diagnose } from "./checks.ts";
 import type { DockerEngineFacts, HostFacts, PortFacts } from "./facts.ts";
+import type { KernelFeatureName } from "./kernel-features.ts";
 import { formatFinding, formatReport, isProblem } from "./report.ts";
 
 const HEALTHY: HostFacts = {
-  spec: { runtime: "process", nodes: defaultNodes(3, 3), network: DEFAULT_NETWORK },
+  spec: { runtime: "process", nodes: defaultNodes(3, 3), network: DEFAULT_NETWORK, flags: {} },
   isRunning: false,
   isRoot: true,
   kernel: "6.12.0-amd64",
   binaries: new Set(KNOWN_BINARIES),
   sysctls: { "user.max_user_namespaces": "63000" },
-  namespaces: { state: "created", missingModules: [] },
+  namespaces: { state: "created", missingFeatures: [] },
   subordinateIdsProblem: undefined,
   tunError: undefined,
+  fuseError: undefined,
   selinux: "disabled",
   cgroups: { version: 2, controllers: ["cpu", "memory", "pids"], isWritable: true },
   delegation: undefined,
@@ -32,6 +34,15 @@ const DENIED = { state: "failed", error: "unshare: Operation not permitted" } as
 const without = (...names: string[]) => ({
   binaries: new Set(KNOWN_BINARIES.filter((name) => !names.includes(name))),
 });
+const lacking = (...missingFeatures: KernelFeatureName[]) => ({
+  namespaces: { state: "created", missingFeatures } as const,
+});
+const inProxyMode = (mode: string, more: Partial<HostFacts["spec"]> = {}) => ({
+  spec: { ...HEALTHY.spec, flags: { "kube-proxy": { "proxy-mode": mode } }, ...more },
+});
+const UPSTREAM = {
+  upstream: { sources: [], release: { version: "1.34.3", etcdVersion: "3.6.5", directory: "/r" } },
+};
 const runtime = (name: HostFacts["spec"]["runtime"]) => ({
   spec: { ...HEALTHY.spec, runtime: name },
 });
@@ -106,14 +117,32 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
   ["no nft", without("nft"), /^warning nftables.*install -y nftables/s],
   [
     "WSL 2 without nftables",
-    { kernel: WSL, namespaces: { state: "created", missingModules: ["nf_tables"] } },
+    { kernel: WSL, namespaces: { state: "created", missingFeatures: ["nat", "hash"] } },
     /^warning nftables.*wsl --update/s,
   ],
   [
     "no veth module",
-    { namespaces: { state: "created", missingModules: ["veth"] } },
+    { namespaces: { state: "created", missingFeatures: ["veth"] } },
     /^error network-modules.*modprobe -a veth$/s,
   ],
+  ["LinuxKit", lacking("upstreamProxy")],
+  [
+    "LinuxKit with upstream's kube-proxy",
+    { ...lacking("upstreamProxy"), ...inProxyMode("nftables", UPSTREAM) },
+    /^error kernel-features.*fib and numgen.*proxy-mode=iptables/s,
+  ],
+  [
+    "no filtering within bridges",
+    lacking("bridgeFiltering"),
+    /^warning kernel-features.*NetworkPolicies aren't enforced.*modprobe -a br_netfilter$/s,
+  ],
+  ["no jhash", lacking("hash"), /^warning kernel-features.*flotilla check/],
+  [
+    "no jhash for a cluster in nftables mode",
+    { ...lacking("hash"), ...inProxyMode("nftables") },
+    /^error kernel-features.*modprobe -a nft_hash$/s,
+  ],
+  ["no FUSE", { fuseError: "ENODEV" }, /^warning fuse.*disk faults.*modprobe -a fuse$/s],
   ["WSL 2 without TUN", { kernel: WSL, tunError: "ENOENT" }, /^warning tun.*wsl --update.*mknod/s],
   [
     "TUN for root only",

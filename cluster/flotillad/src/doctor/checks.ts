@@ -1,6 +1,8 @@
 import type { HostFacts } from "./facts.ts";
 import {
   cgroups,
+  fuse,
+  kernelFeatures,
   namespaces,
   networkModules,
   nftables,
@@ -25,7 +27,9 @@ const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   "subordinate-ids": subordinateIds,
   "network-modules": networkModules,
   nftables,
+  "kernel-features": kernelFeatures,
   tun,
+  fuse,
   "user-mode-network": userModeNetwork,
   selinux,
   cgroups,

@@ -1,9 +1,10 @@
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { Delegation } from "@flotilla/supervisor";
+import type { KernelFeatureName } from "./kernel-features.ts";
 
 /** Everything that the checks know about a host and about the cluster that should run on it. */
 export interface HostFacts {
-  spec: Pick<ClusterSpec, "runtime" | "nodes" | "network">;
+  spec: Pick<ClusterSpec, "runtime" | "nodes" | "network" | "flags" | "upstream" | "blank">;
   /** Whether the cluster is running. A running cluster already holds its ports and its memory. */
   isRunning: boolean;
   isRoot: boolean;
@@ -18,6 +19,8 @@ export interface HostFacts {
   subordinateIdsProblem: string | undefined;
   /** The error code of opening /dev/net/tun, such as ENOENT, or undefined if it can be opened. */
   tunError: string | undefined;
+  /** The same for /dev/fuse. */
+  fuseError: string | undefined;
   selinux: "enforcing" | "permissive" | "disabled";
   cgroups: CgroupFacts;
   /** The user's cgroup delegation. Undefined for root, who needs none. */
@@ -49,13 +52,11 @@ export const SYSCTLS = [
 ] as const;
 export type Sysctl = (typeof SYSCTLS)[number];
 
-export type KernelModule = "veth" | "bridge" | "nf_tables";
-
 /**
  * The result of creating namespaces as for a node, and using the kernel's network features in them.
  */
 export type NamespaceFacts =
-  | { state: "created"; missingModules: readonly KernelModule[] }
+  | { state: "created"; missingFeatures: readonly KernelFeatureName[] }
   | { state: "failed"; error: string };
 
 export interface CgroupFacts {

@@ -1,4 +1,4 @@
-/** Reads the facts about this host. It changes nothing, and starts two short processes. */
+/** Reads the facts about this host. Apart from loading kernel modules, it changes nothing. */
 import { createSocket } from "node:dgram";
 import { accessSync, constants, existsSync, readFileSync, statfsSync } from "node:fs";
 import { createServer, isIPv6 } from "node:net";
@@ -16,17 +16,17 @@ import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { inspectDelegation } from "@flotilla/supervisor";
-import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
+import { overlapsAny, probeDevice, routedRanges } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import {
   type CgroupFacts,
   type HostFacts,
-  type KernelModule,
   type NamespaceFacts,
   type PortFacts,
   SYSCTLS,
 } from "./facts.ts";
+import { KERNEL_FEATURE_NAMES, PROBE_SCRIPT } from "./kernel-features.ts";
 import { probeNodes } from "./node-network.ts";
 
 interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docker"> {
@@ -67,7 +67,8 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     ),
     namespaces,
     subordinateIdsProblem: isRoot ? undefined : subordinateIdsProblem(),
-    tunError: tunError(),
+    tunError: probeDevice("/dev/net/tun"),
+    fuseError: probeDevice("/dev/fuse"),
     selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
     cgroups: inspectCgroups(),
     delegation: layout.scope ? inspectDelegation(layout.scope) : undefined,
@@ -100,36 +101,18 @@ function ownRanges(network: Network): string[] {
 const read = (file: string): string | undefined =>
   unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());
 
-const MODULE_PROBES: readonly { module: KernelModule; command: string }[] = [
-  { module: "veth", command: "ip link add veth0 type veth peer name veth1" },
-  { module: "bridge", command: "ip link add bridge0 type bridge" },
-  {
-    module: "nf_tables",
-    command:
-      "nft 'table ip probe { chain nat { type nat hook postrouting priority 100; masquerade; }; }'",
-  },
-];
-
 /**
  * Uses each kernel feature in new namespaces, which vanish with the process. That also loads the
  * modules that load on demand.
  */
 async function probeNamespaces(isRoot: boolean, path: string): Promise<NamespaceFacts> {
-  const script = MODULE_PROBES.map(({ module, command }) => `${command} || echo ${module}`).join(
-    "\n",
-  );
   const user = isRoot ? [] : ["--user", "--map-root-user"];
   try {
-    const failed = (
-      await run(["unshare", ...user, "--net", "--mount", "sh", "-c", script], {
-        env: { PATH: path },
-      })
-    ).split("\n");
+    const command = ["unshare", ...user, "--net", "--mount", "sh", "-c", PROBE_SCRIPT];
+    const missing = (await run(command, { env: { PATH: path } })).split("\n");
     return {
       state: "created",
-      missingModules: MODULE_PROBES.map(({ module }) => module).filter((module) =>
-        failed.includes(module),
-      ),
+      missingFeatures: KERNEL_FEATURE_NAMES.filter((name) => missing.includes(name)),
     };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;

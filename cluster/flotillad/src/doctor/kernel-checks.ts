@@ -1,7 +1,9 @@
 /** Checks of the kernel's features, and of this user's permission to use them. */
+import { getDistribution, getProxyMode } from "@flotilla/cluster-spec";
 import { DELEGATION_PROBLEMS } from "@flotilla/supervisor";
 import { type Binary, installCommand } from "./binaries.ts";
 import type { HostFacts, Sysctl } from "./facts.ts";
+import { KERNEL_FEATURES, type KernelFeatureName } from "./kernel-features.ts";
 import { error, ok, skipped, type Verdict, warning } from "./report.ts";
 
 const REQUIRED: readonly Binary[] = ["ip", "nsenter", "unshare"];
@@ -96,7 +98,9 @@ export function networkModules(facts: HostFacts): Verdict {
   if (facts.namespaces.state !== "created" || !facts.binaries.has("ip")) {
     return skipped("needs namespaces and ip");
   }
-  const missing = facts.namespaces.missingModules.filter((name) => name !== "nf_tables");
+  const missing = facts.namespaces.missingFeatures.filter(
+    (name) => name === "veth" || name === "bridge",
+  );
   if (missing.length > 0) {
     return error(
       `the kernel can't create ${missing.join(" and ")} interfaces`,
@@ -108,8 +112,7 @@ export function networkModules(facts: HostFacts): Verdict {
 
 export function nftables(facts: HostFacts): Verdict {
   const { binaries, namespaces } = facts;
-  const effect =
-    "NetworkPolicies aren't enforced, network faults fail, and pods may have no egress";
+  const { title, effect, modules } = KERNEL_FEATURES.nat;
   if (!binaries.has("nft")) {
     return warning(
       `nft is not installed, so ${effect}`,
@@ -123,11 +126,43 @@ export function nftables(facts: HostFacts): Verdict {
     );
   }
   if (namespaces.state !== "created") return skipped("needs namespaces");
-  if (!namespaces.missingModules.includes("nf_tables")) return ok("NAT rules can be loaded");
-  return warning(
-    `the kernel lacks nftables with NAT, so ${effect}`,
-    ...loadModules(facts, ["nf_tables", "nft_chain_nat", "nft_masq"]),
+  if (!namespaces.missingFeatures.includes("nat")) return ok("NAT rules can be loaded");
+  return warning(`the kernel lacks ${title}, so ${effect}`, ...loadModules(facts, modules));
+}
+
+/** Returns the features without which the cluster's kube-proxy can't serve any Service. */
+function listProxyFeatures({ spec }: HostFacts): KernelFeatureName[] {
+  // On blank nodes, the user chooses the mode later.
+  if (spec.blank || getProxyMode(spec) !== "nftables") return [];
+  const isOwnProxy = getDistribution(spec).capabilities.userspaceProxy;
+  return ["connectionTracking", "reject", isOwnProxy ? "hash" : "upstreamProxy"];
+}
+
+export function kernelFeatures(facts: HostFacts): Verdict {
+  const { binaries, namespaces, spec } = facts;
+  const canProbe = namespaces.state === "created" && binaries.has("nft");
+  if (!canProbe || namespaces.missingFeatures.includes("nat")) return skipped("needs nftables");
+
+  const missing: KernelFeatureName[] = namespaces.missingFeatures
+    .filter((name) => name !== "veth" && name !== "bridge")
+    .filter((name) => name !== "upstreamProxy" || spec.upstream);
+  if (missing.length === 0) {
+    return ok("NetworkPolicies, kube-proxy's nftables mode and network faults have what they need");
+  }
+
+  const features = missing.map((name) => KERNEL_FEATURES[name]);
+  const message = features
+    .map(({ title, effect }) => `the kernel lacks ${title}, so ${effect}`)
+    .join("; ");
+  const remedy = loadModules(
+    facts,
+    features.flatMap(({ modules }) => modules),
   );
+  if (missing.includes("upstreamProxy")) {
+    remedy.push("Or choose its other mode: --kube-proxy-flag proxy-mode=iptables");
+  }
+  const breaksServices = listProxyFeatures(facts).some((name) => missing.includes(name));
+  return breaksServices ? error(message, ...remedy) : warning(message, ...remedy);
 }
 
 export function tun(facts: HostFacts): Verdict {
@@ -140,6 +175,16 @@ export function tun(facts: HostFacts): Verdict {
   const create =
     "If the device is still missing: sudo mkdir -p /dev/net && sudo mknod -m 666 /dev/net/tun c 10 200";
   return warning(message, ...loadModules(facts, ["tun"]), create);
+}
+
+export function fuse(facts: HostFacts): Verdict {
+  const { fuseError, isRoot } = facts;
+  if (!isRoot) return skipped("only used with root");
+  if (!fuseError) return ok("/dev/fuse can be opened");
+  const message = `/dev/fuse can't be opened (${fuseError}), so most disk faults fail`;
+  return fuseError === "EPERM"
+    ? warning(message, "In a container, add: --device /dev/fuse")
+    : warning(message, ...loadModules(facts, ["fuse"]));
 }
 
 export function userModeNetwork({ isRoot, binaries }: HostFacts): Verdict {

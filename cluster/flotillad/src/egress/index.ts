@@ -7,4 +7,4 @@ export { clusterRanges, overlapsAny, routedRanges } from "./host-routes.ts";
 export { HostServices } from "./host-services.ts";
 export { Isolator } from "./isolation/isolator.ts";
 export { tryOpenUplink, type Uplink } from "./uplink.ts";
-export { tunError, UserModeNetwork } from "./user-mode.ts";
+export { probeDevice, UserModeNetwork } from "./user-mode.ts";

@@ -49,10 +49,10 @@ const NETWORK_STACKS: Record<string, (namespaces: Namespaces) => string[]> = {
   ],
 };
 
-/** Returns the error code of opening the TUN device, or undefined if this process can open it. */
-export function tunError(): string | undefined {
+/** Returns the error code of opening a device file, or undefined if this process can open it. */
+export function probeDevice(path: string): string | undefined {
   try {
-    closeSync(openSync("/dev/net/tun", "r+"));
+    closeSync(openSync(path, "r+"));
     return undefined;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code ?? "EIO";
@@ -97,7 +97,7 @@ export class UserModeNetwork implements Uplink {
 
   async open(network: Network, { isIsolated }: UplinkOptions = {}): Promise<string[]> {
     const found = Object.keys(NETWORK_STACKS).find((name) => findBinary(name, this.env.PATH));
-    if (!found || tunError()) {
+    if (!found || probeDevice("/dev/net/tun")) {
       if (!isIsolated) return []; // the doctor reports both
       throw new Error("without root, it needs slirp4netns or pasta, and access to /dev/net/tun");
     }
