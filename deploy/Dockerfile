@@ -15,28 +15,32 @@
 #
 # `docker compose up` builds this image where there is none yet. NODE_IMAGE and BASE_IMAGE may name copies of the same images in another
 # registry, and KUBECTL_URL and HELM_URL copies of their downloads. `npm test -- --suite image` builds it without Docker Hub.
+# If the clone has a file company-ca.pem, the build and the cluster trust its certificates.
 ARG NODE_IMAGE=node:24-bookworm-slim
 ARG BASE_IMAGE=debian:bookworm-slim
 
 # When these images can't be pulled: `npm run build -- image` makes Flotilla's image without them.
 FROM ${NODE_IMAGE} AS manifests
 COPY . /src
-RUN find /src -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
+RUN mkdir /ca && if [ -e /src/company-ca.pem ]; then cp /src/company-ca.pem /ca/ca.crt; fi \
+ && find /src -type f ! -name package.json ! -name package-lock.json ! -name .npmrc ! -name company-ca.pem -delete
 
 # Dependencies have their own layer, which only depends on the manifests, so a source change doesn't reinstall them.
 FROM ${NODE_IMAGE} AS bundles
 WORKDIR /src
 COPY --from=manifests /src ./
-RUN npm install --omit=dev --ignore-scripts --no-save
+RUN [ ! -e company-ca.pem ] || export NODE_EXTRA_CA_CERTS=company-ca.pem; npm install --omit=dev --ignore-scripts --no-save
 COPY . .
 RUN node tools/build/main.ts
 
 # The image gets the same Node.js as a clone and the npm package. npm verifies it against the hash in the lock file.
-# koffi's addon comes from this stage too, because the bundles may be built on another architecture.
+# koffi's addon comes from this stage too, because the bundles may be built on another architecture. Otherwise Docker
+# reuses their dependencies, as long as the first three steps of both stages are identical.
 FROM ${NODE_IMAGE} AS node
 WORKDIR /src
 COPY --from=manifests /src ./
-RUN npm install --omit=dev --ignore-scripts --no-save && cp node_modules/node-linux-*/bin/node /node \
+RUN [ ! -e company-ca.pem ] || export NODE_EXTRA_CA_CERTS=company-ca.pem; npm install --omit=dev --ignore-scripts --no-save
+RUN cp node_modules/node-linux-*/bin/node /node \
  && arch=$(node -p process.arch) && mkdir /addon \
  && cp node_modules/@koromix/koffi-linux-$arch/linux_$arch/koffi.node /addon/koffi-linux-$arch.node
 
@@ -45,6 +49,7 @@ ARG KUBECTL_URL=https://dl.k8s.io/release
 ARG KUBECTL_VERSION=v1.36.3
 ARG KUBECTL_SHA256_AMD64=ebbd080e7c2e275093b55915722043257eb24004363e20acb3c4d71919f88336
 ARG KUBECTL_SHA256_ARM64=3d86f24401c41ae5a46ac50eef8865fe891d3647d324a0836f6c63757a126e62
+COPY --from=manifests /ca /usr/local/share/ca-certificates
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl \
  && case "$(dpkg --print-architecture)" in amd64) sum=$KUBECTL_SHA256_AMD64 ;; arm64) sum=$KUBECTL_SHA256_ARM64 ;; esac \
  && curl -fsSLo /kubectl "$KUBECTL_URL/$KUBECTL_VERSION/bin/linux/$(dpkg --print-architecture)/kubectl" \
@@ -66,6 +71,7 @@ RUN apt-get update \
     bash-completion bindfs fuse3 git jq less nano strace \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && mkdir /opt/busybox && busybox --install -s /opt/busybox
+COPY --from=manifests /ca /etc/flotilla
 COPY --from=node /node /usr/local/bin/node
 COPY --from=clients /kubectl /helm /usr/local/bin/
 COPY --from=bundles /src/dist/*js /opt/flotilla/dist/
@@ -74,11 +80,7 @@ RUN /usr/local/bin/node /opt/flotilla/dist/precompile.mjs
 COPY --from=node /addon /opt/flotilla/dist
 COPY --from=bundles /src/dist/dashboard /opt/flotilla/dist/dashboard
 COPY --from=bundles /src/LICENSE /src/dist/THIRD_PARTY_NOTICES.txt /opt/flotilla/
-COPY examples/chaos /opt/flotilla/examples/chaos
-COPY examples/clusters /opt/flotilla/examples/clusters
-COPY examples/databases /opt/flotilla/examples/databases
-COPY examples/dockercoins /opt/flotilla/examples/dockercoins
-COPY examples/hosts /opt/flotilla/examples/hosts
+COPY examples /opt/flotilla/examples
 COPY learn/images /opt/flotilla/learn/images
 COPY learn/labs /opt/flotilla/learn/labs
 COPY learn/drills /opt/flotilla/learn/drills

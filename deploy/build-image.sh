@@ -105,10 +105,10 @@ takeLibraries dist/*.node
 cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
 "$NODE" "$root/opt/flotilla/dist/precompile.mjs"
 cp -R deploy/monitoring deploy/start.sh deploy/compose.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
-mkdir "$root/opt/flotilla/examples" "$root/opt/flotilla/learn"
+mkdir "$root/opt/flotilla/learn"
 cp -R learn/images learn/labs learn/drills "$root/opt/flotilla/learn/"
-cp -R examples/chaos examples/clusters examples/databases examples/hosts "$root/opt/flotilla/examples/"
-tar -C examples -c --exclude=dist dockercoins | tar -C "$root/opt/flotilla/examples" -x
+tar -c --exclude=dist --exclude=node_modules examples | tar -C "$root/opt/flotilla" -x
+if [ -e company-ca.pem ]; then install -D -m 644 company-ca.pem "$root/etc/flotilla/ca.crt"; fi
 cp deploy/flotilla.sh "$root/usr/local/bin/flotilla"
 printf 'root:x:0:0:root:/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n' >"$root/etc/passwd"
 printf 'root:x:0:\nnogroup:x:65534:\n' >"$root/etc/group"

@@ -1,10 +1,10 @@
 // Builds Flotilla's image from deploy/Dockerfile, for each architecture that this host can run.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatError, run } from "../lib/command.ts";
-import { readText } from "../lib/repository.ts";
+import { ROOT, readText } from "../lib/repository.ts";
 
 export const ARCHITECTURES = ["amd64", "arm64"];
 const HOST_ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
@@ -88,11 +88,16 @@ export const publishCommands = (name: string, images: string[]): string[][] => [
 /**
  * Builds a release's image for each architecture, and saves it as a file for `docker load`.
  * @returns the tags of the images that can be published
- * @throws Error if Docker already has an image of this name, whose tag would be lost
+ * @throws Error if Docker already has an image of this name, whose tag would be lost, or if the
+ *   image would trust a company's CA
  */
 export function saveImages(name: string, architectures: string[], directory: string): string[] {
   if (spawnSync("docker", ["image", "inspect", name]).status === 0) {
     throw new Error(`the image ${name} already exists; remove it with: docker image rm ${name}`);
+  }
+
+  if (existsSync(join(ROOT, "company-ca.pem"))) {
+    throw new Error("the published image would trust company-ca.pem; move it out of the clone");
   }
 
   const publishable: string[] = [];

@@ -11,8 +11,6 @@ import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
 
 const REQUIRED_BINARIES = ["docker", "mmdebstrap"];
-/** The CA bundle on Debian and most other distributions. */
-const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
 /** Returns why the images can't be built here, or undefined. */
 export function skipReason(): string | undefined {
@@ -60,15 +58,6 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   const npmCli = realpathSync((await ok("sh", ["-c", "command -v npm"])).trim());
   cpSync(join(npmCli, "../.."), join(modules, "npm"), { recursive: true });
   symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(binDir, "npm"));
-  // A corporate proxy may use a CA that only this host trusts.
-  mkdirSync(join(context, "etc"));
-  copyFileSync(CERTIFICATES, join(context, "etc/ca-bundle.pem"));
-  const lines = [
-    `FROM ${base}`,
-    "COPY usr /usr",
-    "COPY etc /etc",
-    "ENV NODE_EXTRA_CA_CERTS=/etc/ca-bundle.pem",
-  ];
-  writeFileSync(join(context, "Dockerfile"), lines.join("\n"));
+  writeFileSync(join(context, "Dockerfile"), `FROM ${base}\nCOPY usr /usr`);
   await ok("docker", ["build", "--quiet", `--tag=${name}`, context]);
 }

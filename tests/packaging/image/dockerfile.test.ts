@@ -4,16 +4,19 @@
 // Requires: root, docker, mmdebstrap
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createReadStream, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
+import { createReadStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { createCa, issue } from "@flotilla/pki";
+import { systemClock, systemRandom } from "@flotilla/process";
 import { FlotillaContainer } from "@flotilla/testcontainers";
 import { helm, kubectl } from "@flotilla/testing/clients.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { debianImage, nodeImage, skipReason } from "./base-images.ts";
+import { copyBuildContext } from "./build-context.ts";
 
 const NAME = "flotilla-image-test";
 const DEBIAN = `${NAME}/debian`;
@@ -22,8 +25,17 @@ const IMAGE = `${NAME}/flotilla`;
 
 describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
-  /** Serves the files that the Dockerfile downloads, at their original paths. */
-  const downloads = createServer((request, response) => {
+  const context = join(dir, "context");
+
+  const env = { nowMs: systemClock.now(), random: systemRandom };
+  const companyCa = createCa("company", env);
+  const identity = issue(
+    companyCa,
+    { subject: { commonName: "downloads" }, altNames: ["127.0.0.1"], usages: ["server"] },
+    env,
+  );
+  /** Serves the files that the Dockerfile downloads, with a certificate of the company's CA. */
+  const downloads = createServer(identity, (request, response) => {
     if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) {
       createReadStream(kubectl()).pipe(response);
     } else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? "")) {
@@ -34,6 +46,11 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
   });
 
   before(async () => {
+    copyBuildContext(context);
+    // This host may be behind a company's proxy itself.
+    const hostCas = readFileSync("/etc/ssl/certs/ca-certificates.crt", "utf8");
+    writeFileSync(join(context, "company-ca.pem"), companyCa.cert + hostCas);
+
     await debianImage(DEBIAN, dir);
     await nodeImage(NODE, DEBIAN, dir);
     await ok("tar", [
@@ -61,8 +78,8 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
     const given = {
       NODE_IMAGE: NODE,
       BASE_IMAGE: DEBIAN,
-      KUBECTL_URL: `http://127.0.0.1:${port}`,
-      HELM_URL: `http://127.0.0.1:${port}`,
+      KUBECTL_URL: `https://127.0.0.1:${port}`,
+      HELM_URL: `https://127.0.0.1:${port}`,
     };
     const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
 
@@ -81,9 +98,19 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
         ...args,
         ...target,
         "--file=deploy/Dockerfile",
-        ".",
+        context,
       ]);
     }
+
+    const listLayers = async (stage: string): Promise<string[]> =>
+      JSON.parse(
+        await ok("docker", ["inspect", "--format={{json .RootFS.Layers}}", `${NAME}/${stage}`]),
+      );
+    const nodeDependencies = (await listLayers("node")).at(-2);
+    assert.ok(
+      nodeDependencies && (await listLayers("bundles")).includes(nodeDependencies),
+      "dependencies are installed once",
+    );
 
     const size = Number(await ok("docker", ["image", "inspect", "--format={{.Size}}", IMAGE]));
     t.diagnostic(`it has ${Math.round(size / 1e6)} MB`);
@@ -97,6 +124,11 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
       await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"),
       /Apache License.*Node\.js is licensed.*^preact /ms,
     );
+  });
+
+  test("it has the company's CA for the nodes", async () => {
+    const trusted = await ok("docker", ["run", "--rm", IMAGE, "cat", "/etc/flotilla/ca.crt"]);
+    assert.ok(trusted.startsWith(companyCa.cert));
   });
 
   test("it has the tools for working in the container", async () => {

@@ -2,30 +2,12 @@
 // dependencies. This repeats that stage outside of Docker, because making its base images takes
 // minutes.
 import assert from "node:assert/strict";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join, matchesGlob, relative } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { test } from "node:test";
 import { ok, ROOT } from "../../support/run.ts";
-
-const readLines = (path: string) => readFileSync(join(ROOT, path), "utf8").split("\n");
-
-/**
- * Copies the build context: .dockerignore excludes everything, allows some paths, and then excludes
- * patterns inside of those.
- */
-function copyBuildContext(target: string): void {
-  const rules = readLines(".dockerignore").filter(
-    (line) => !["", "*"].includes(line) && !line.startsWith("#"),
-  );
-  const allowed = rules.filter((rule) => rule.startsWith("!")).map((rule) => rule.slice(1));
-  const excluded = rules.filter((rule) => !rule.startsWith("!"));
-  const filter = (path: string) =>
-    !excluded.some((pattern) => matchesGlob(relative(ROOT, path), pattern));
-  for (const path of allowed.filter((path) => existsSync(join(ROOT, path)))) {
-    cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
-  }
-}
+import { copyBuildContext } from "./build-context.ts";
 
 test("the Dockerfile's build stage produces a CLI, a dashboard and their license notices", async (t) => {
   const context = mkdtempSync(join(tmpdir(), "flotilla-image-smoke-"));
