@@ -17,7 +17,7 @@ export interface Result {
 
 export interface RunOptions {
   env?: Record<string, string>;
-  stdin?: string;
+  stdin?: string | Buffer;
   /** Only a command that hangs should ever reach this limit. */
   timeoutMs?: number;
   cwd?: string;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { IS_UP, StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually, freePorts } from "@flotilla/testing";
 import * as clients from "@flotilla/testing/clients.ts";
+import { formatDesktopNft } from "@flotilla/testing/desktop-kernel.ts";
 import { DockerComposeEnvironment, Wait } from "testcontainers";
 import { parse, stringify } from "yaml";
 import { keepLogs } from "../../support/logs.ts";
@@ -46,9 +47,28 @@ export async function areReady(count?: number): Promise<boolean> {
   return rows.filter((row) => /\sReady\s/.test(row)).length === (count ?? rows.length);
 }
 
+/** Builds `IMAGE`, unless FLOTILLA_IMAGE names an existing one. */
+async function buildImage(): Promise<void> {
+  if (process.env["FLOTILLA_IMAGE"]) return;
+  await ok("sh", ["deploy/build-image.sh"], {
+    env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },
+  });
+}
+
+/** Builds a variant of `IMAGE` whose `nft` rejects what Docker Desktop's kernels lack. */
+export async function buildDesktopImage(name: string): Promise<void> {
+  await buildImage();
+  const context = join(dir, "desktop-image");
+  mkdirSync(context);
+  writeFileSync(join(context, "nft"), formatDesktopNft("/usr/sbin/nft.real"), { mode: 0o755 });
+  const steps = [`FROM ${IMAGE}`, "RUN mv /usr/sbin/nft /usr/sbin/nft.real", "COPY nft /usr/sbin/"];
+  writeFileSync(join(context, "Dockerfile"), steps.join("\n"));
+  await ok("docker", ["build", "--quiet", "--tag", name, context]);
+}
+
 /**
- * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with
- * Testcontainers, as a user's tests would. Resolves when its nodes are Ready.
+ * Starts the cluster with Testcontainers, as a user's tests would. Resolves when its nodes are
+ * Ready. Unless the environment or `variables` set FLOTILLA_IMAGE, it builds the image first.
  * @param variables more of those that docker-compose.yml reads
  * @param overrides more Compose files
  * @param services those to start, by default all
@@ -65,11 +85,7 @@ export async function startCluster(
   for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries()) {
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
   }
-  if (!process.env["FLOTILLA_IMAGE"]) {
-    await ok("sh", ["deploy/build-image.sh"], {
-      env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },
-    });
-  }
+  if (!variables["FLOTILLA_IMAGE"]) await buildImage();
   const isBlank = "FLOTILLA_BLANK" in variables;
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)

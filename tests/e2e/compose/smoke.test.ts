@@ -7,11 +7,13 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually, freePorts } from "@flotilla/testing";
-import { ok } from "../../support/run.ts";
+import { kernelFeatureTests } from "../../support/kernel-features.ts";
+import { ok, ROOT, run } from "../../support/run.ts";
 import { killLeaderFromDashboard } from "../cluster/suites/dashboard-browser.ts";
 import { registrySuite } from "../cluster/suites/registry.ts";
 import {
   areReady,
+  buildDesktopImage,
   changeVariables,
   compose,
   dashboardCluster,
@@ -24,6 +26,9 @@ import {
   workspace,
 } from "./cluster.ts";
 
+/** Most users have Docker Desktop, so all of these tests do without what its kernels lack. */
+const DESKTOP_IMAGE = `${PROJECT}/desktop:1`;
+
 let cluster: StartedFlotillaContainer;
 const fetchNodeState = async (node: string) => {
   const { nodes } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as {
@@ -33,8 +38,14 @@ const fetchNodeState = async (node: string) => {
 };
 
 describe("a cluster in Docker", { concurrency: 1 }, () => {
-  before(async () => void (cluster = await startCluster()));
-  after(removeCluster);
+  before(async () => {
+    await buildDesktopImage(DESKTOP_IMAGE);
+    cluster = await startCluster({ FLOTILLA_IMAGE: DESKTOP_IMAGE });
+  });
+  after(async () => {
+    await removeCluster();
+    await run("docker", ["rmi", DESKTOP_IMAGE]);
+  });
 
   test("it has neither Docker's socket nor the host's processes, and no container is privileged", async () => {
     const ids = (await compose("ps", "-q")).trim().split("\n");
@@ -64,6 +75,38 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
   });
 
   registrySuite({ kubectl });
+
+  kernelFeatureTests(
+    () => ({
+      nodes: ["worker1", "worker2"],
+      tryFlotilla: dashboardCluster(() => cluster).tryFlotilla,
+      kubectl: (...args) => kubectl("--request-timeout=0", ...args),
+      async share(name, content) {
+        await cluster.copyContentToContainer([{ target: `/tmp/${name}`, content }]);
+        return `/tmp/${name}`;
+      },
+    }),
+    300_000,
+  );
+
+  test("every example of the repository is in the image", async () => {
+    const examples = await ok("git", ["ls-files", "examples"], { cwd: ROOT });
+    const files = await compose(
+      "exec",
+      "-T",
+      "-w",
+      "/opt/flotilla",
+      "flotilla",
+      "find",
+      "examples",
+    );
+    const inImage = new Set(files.split("\n"));
+    const missing = examples
+      .trim()
+      .split("\n")
+      .filter((file) => !inImage.has(file));
+    assert.deepEqual(missing, []);
+  });
 
   killLeaderFromDashboard(dashboardCluster(() => cluster));
 

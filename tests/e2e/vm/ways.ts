@@ -138,38 +138,58 @@ export function rootWithDocker(vm: () => Vm): void {
   });
 }
 
+const IN_CONTAINER = "docker exec -i flotilla-flotilla-1";
+
+function dockerCompose(vm: Vm, command: string): Promise<string> {
+  const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${vm.apiPort}`;
+  return vm.run(
+    "root",
+    `cd ${INSTALL_DIR}; mkdir -p workspace; FLOTILLA_TIMEOUT=1800 ${variables} docker compose ${command}`,
+  );
+}
+
+/** Gives the VM's Docker the image flotilla/node:dev. */
+export async function importImage(vm: Vm): Promise<void> {
+  const changes = IMAGE_CHANGES.map(shellQuote).join(" ");
+  await vm.run("root", `docker import ${changes} - flotilla/node:dev < ${IMAGE_DEVICE}`);
+}
+
+/** Starts the smallest cluster of docker-compose.yml. */
+export async function startComposeCluster(vm: Vm): Promise<VmCluster> {
+  const cluster = new VmCluster(vm, { user: "root", prefix: IN_CONTAINER, flotilla: "flotilla" });
+  try {
+    await dockerCompose(vm, "up --wait flotilla cp1 worker");
+    await cluster.connect();
+  } catch (error) {
+    await removeComposeCluster(cluster);
+    throw error;
+  }
+  return cluster;
+}
+
+export async function removeComposeCluster(cluster: VmCluster): Promise<void> {
+  await cluster.keepLogs();
+  await dockerCompose(cluster.vm, "down --volumes");
+  cluster.release();
+}
+
 export function compose(vm: () => Vm): void {
   describe("with Docker Compose", () => {
     let cluster: VmCluster;
-    const inContainer = "docker exec -i flotilla-flotilla-1";
-    const dockerCompose = (command: string) => {
-      const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${vm().apiPort}`;
-      return cluster.inVm(
-        `cd ${INSTALL_DIR}; mkdir -p workspace; FLOTILLA_TIMEOUT=1800 ${variables} docker compose ${command}`,
-      );
-    };
     before(async () => {
-      cluster = new VmCluster(vm(), { user: "root", prefix: inContainer, flotilla: "flotilla" });
-      await cluster.inVm(
-        `docker import ${IMAGE_CHANGES.map(shellQuote).join(" ")} - flotilla/node:dev < ${IMAGE_DEVICE}`,
-      );
-      await dockerCompose("up --wait flotilla cp1 worker");
-      await cluster.connect();
-      await cluster.inVm(`${BUSYBOX_TAR} | ${inContainer} sh -c 'cat > /tmp/busybox.tar'`);
+      await importImage(vm());
+      cluster = await startComposeCluster(vm());
+      await cluster.inVm(`${BUSYBOX_TAR} | ${IN_CONTAINER} sh -c 'cat > /tmp/busybox.tar'`);
       await cluster.flotilla(["image", "add", IMAGE, "--path=/tmp/busybox.tar", "--env=PATH=/bin"]);
     });
-    after(async () => {
-      await cluster.keepLogs();
-      await dockerCompose("down --volumes");
-      cluster.release();
-    });
+    after(() => cluster && removeComposeCluster(cluster));
 
     podLimitTests(() => cluster);
     nodeLimitTest(() => cluster);
     faultTests(() => cluster, { hasDisks: true });
 
     test("a command runs in a node's container, which has delegated its cgroup", async () => {
-      assert.equal(await dockerCompose("exec -T worker cat /proc/self/cgroup"), "0::/init");
+      assert.equal(await dockerCompose(vm(), "exec -T worker cat /proc/self/cgroup"), "0::/init");
     });
   });
 }
