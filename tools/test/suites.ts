@@ -32,7 +32,7 @@ export const SUITES = {
   scale: "hollow nodes: node pools, faults, crashes and restarts",
   snapshots: "save, restore, export and clone, with and without root, and under Compose",
   upstream: "upstream's components on Flotilla's nodes, and their upgrade",
-  vm: "Debian 13 with cgroup v2 under QEMU, on amd64 and arm64: without root, with Docker, and with Compose",
+  vm: "Debian 13 with cgroup v2 under QEMU, on amd64 and arm64: without root, with Docker, and with Compose, also without the modules that Docker Desktop lacks",
   volumes: "every kind of volume across updates and restarts, with each runtime",
 };
 

@@ -1,0 +1,99 @@
+// Tests the two scripts through which users who only have Docker run `./flotilla`.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { after, describe, test } from "node:test";
+
+const ROOT = join(import.meta.dirname, "../..");
+const home = realpathSync(mkdtempSync(join(tmpdir(), "flotilla-in-compose-")));
+const clone = join(home, "my clone");
+after(() => rmSync(home, { recursive: true }));
+
+/** Prints each argument of `docker exec` and `docker cp` that the scripts pass on. */
+const DOCKER = `#!/bin/sh
+case $* in
+  "compose ps "*) [ -e docker-compose.yml ] && echo c1 ;;
+  "compose exec "*) echo http://localhost:7069/ ;;
+  "compose "*) echo "$*" ;;
+  *printenv*) echo ./workspace ;;
+  cp*) echo "copied to $3" >&2 ;;
+  *) shift 2; printf '[%s]' "$@"; exit 3 ;;
+esac`;
+
+const FILES = {
+  "bin/docker": DOCKER,
+  "app/web.yaml": "",
+  "my clone/docker-compose.yml": "",
+  "my clone/chaos/README.md": "",
+  "my clone/examples/check/web.yaml": "",
+  "my clone/workspace/my app/web.yaml": "",
+};
+for (const [path, content] of Object.entries(FILES)) {
+  mkdirSync(dirname(join(home, path)), { recursive: true });
+  writeFileSync(join(home, path), content, { mode: 0o755 });
+}
+for (const path of ["flotilla", "flotilla.ps1", "deploy/in-compose.sh"]) {
+  cpSync(join(ROOT, path), join(clone, path));
+}
+
+const hasPowerShell = spawnSync("sh", ["-c", "command -v pwsh"]).status === 0;
+const SHELLS = [
+  { name: "sh", command: [join(clone, "flotilla")], skip: false },
+  {
+    name: "PowerShell",
+    command: ["pwsh", "-NoProfile", "-File", join(clone, "flotilla.ps1")],
+    skip: !hasPowerShell && "needs pwsh",
+  },
+];
+
+for (const { name, command, skip } of SHELLS) {
+  function flotilla(args: string[], { cwd = clone } = {}) {
+    const PATH = `${join(home, "bin")}:${process.env["PATH"]}`;
+    const env = { ...process.env, PATH, HOME: home };
+    const [program = "", ...flags] = command;
+    return spawnSync(program, [...flags, ...args], { cwd, env, encoding: "utf8" });
+  }
+
+  describe(`./flotilla without a build, in ${name}`, { skip }, () => {
+    test("it passes on words, and paths that the container has, and returns the exit code", () => {
+      const { status, stdout } = flotilla(["chaos", "new", "a.yaml", "--path", "/", "pod/x y"]);
+      assert.equal(
+        stdout,
+        "[--workdir=/workspace][c1][flotilla][chaos][new][a.yaml][--path][/][pod/x y]",
+      );
+      assert.equal(status, 3);
+    });
+
+    test("it translates paths in the workspace, also those of new files", () => {
+      const args = ["check", "workspace/my app", `--report=${clone}/workspace/new`];
+      assert.match(flotilla(args).stdout, /\[\/workspace\/my app\]\[--report=\/workspace\/new\]$/);
+    });
+
+    test("in the workspace, the container has the same working directory", () => {
+      const { stdout } = flotilla(["check", "."], { cwd: join(clone, "workspace/my app") });
+      assert.equal(stdout, "[--workdir=/workspace/my app][c1][flotilla][check][.]");
+    });
+
+    test("it copies the examples, which the user may have edited", () => {
+      const { stdout, stderr } = flotilla(["check", "./examples/check"]);
+      assert.match(stdout, /\[\/opt\/flotilla\/examples\/check\]$/);
+      assert.equal(stderr, "copied to c1:/opt/flotilla\n");
+    });
+
+    test("it refuses other files of the user, unless the command is for a node", () => {
+      for (const path of ["../app", join(home, "app/web.yaml")]) {
+        const { status, stdout, stderr } = flotilla(["check", path]);
+        assert.deepEqual([status, stdout], [2, ""]);
+        assert.match(stderr, /can't see .*app.*Copy it into .*my clone\/workspace$/m);
+      }
+      assert.match(flotilla(["ssh", "cp1", "ls", ".."]).stdout, /\[ls\]\[\.\.\]$/);
+    });
+
+    test("up starts the Compose cluster, and prints the dashboard's address", () => {
+      assert.match(flotilla(["up"]).stdout, /^compose up --wait\n.*at http:\/\/localhost:7069\//);
+      assert.match(flotilla(["up", "--workers=1"]).stderr, /takes its options from variables/);
+    });
+  });
+}
