@@ -23,29 +23,54 @@ function Test-Within($path, $directory) {
   "$path/".StartsWith("$directory/", [StringComparison]::OrdinalIgnoreCase)
 }
 
+# Returns whether an argument is evidently a path of the user's, and not a name such as pod/web.
+function Test-HostPath($text, $path) {
+  $exists = Test-Path -LiteralPath $path
+  if ($text -match '^(\.\.?$|(\.\.?|workspace)[/\\]|[A-Za-z]:\\)') { return $true }
+  if ($text.StartsWith('/')) {
+    if ($root, $workspace, $HOME | Where-Object { Test-Within $path $_ }) { return $true }
+  } elseif ($text -match '[./\\]') {
+    return $exists
+  }
+  $exists -and $command -eq 'check' -and $text -ne 'check'
+}
+
 # Returns the name by which the container knows a path of the host. Other text stays as it is.
 function Convert-Argument([string]$text) {
-  $path = if ($text -match '[./\\]') { Get-FullPath $text $here }
-  if (!$path -or !(Test-Path -LiteralPath (Split-Path $path))) { return $text }
+  $path = if ($text) { Get-FullPath $text $here }
+  if (!$path -or !(Test-HostPath $text $path)) { return $text }
 
   if (Test-Within $path $workspace) {
-    if ($text -notmatch '[/\\]') { return $text }
+    if ((Test-Within $here $workspace) -and $text -notmatch '[/\\]') { return $text }
     return '/workspace' + $path.Substring($workspace.Length)
   }
-  if (!(Test-Path -LiteralPath $path)) { return $text }
-
-  if (Test-Within $path $examples) {
-    docker cp $examples "${container}:/opt/flotilla" | Out-Null
-    if ($LASTEXITCODE) { exit $LASTEXITCODE }
+  if ((Test-Within $path $examples) -and (Test-Path -LiteralPath $path)) {
     return '/opt/flotilla/examples' + $path.Substring($examples.Length)
   }
-  if ($text.StartsWith('/') -and !(Test-Within $path $HOME)) { return $text }
-  Stop-WithError "the cluster in Docker can't see $text. Copy it into $workspace"
+  Stop-WithError "the cluster in Docker can't see $text. Use a path in $workspace"
+}
+
+# Returns the words that a program would get for an argument. PowerShell parses a,b as a list, and
+# leaves wildcards and ~ to scripts.
+function Expand-Argument($argument) {
+  if (@($argument)[0] -is [IO.FileSystemInfo]) { return $argument.FullName }
+  $text = $argument -join ','
+  if ($text -match '^~[/\\]') { $text = $HOME + $text.Substring(1) }
+  if ($text -match '[/\\].*\*' -and (Test-Path $text)) { return (Resolve-Path $text).ProviderPath }
+  $text
 }
 
 if (!(Get-Command docker -ErrorAction Ignore)) { Stop-WithError 'Flotilla needs Docker' }
 
-if ($args.Count -and $args[0] -eq 'up') {
+$command = if ($args.Count) { $args[0] }
+$isPiped = $MyInvocation.ExpectingInput
+if ($isPiped -and $command -eq 'image') {
+  Stop-WithError 'PowerShell would pipe the image as text. Use a file: docker save -o workspace/image.tar IMAGE'
+}
+if ($command -eq 'down') {
+  Stop-WithError 'the cluster is in Docker. Delete it, with its snapshots, with: docker compose down -v'
+}
+if ($command -eq 'up') {
   if ($args.Count -gt 1) {
     Stop-WithError 'the cluster in Docker takes its options from variables. See docs/guides/docker.md#variables'
   }
@@ -61,26 +86,34 @@ if ($args.Count -and $args[0] -eq 'up') {
 
 $container = Invoke-Compose ps --quiet flotilla
 if ($LASTEXITCODE) { exit $LASTEXITCODE }
-if (!$container) { Stop-WithError "the cluster isn't running. Start it with: ./flotilla up" }
+if (!$container) {
+  Stop-WithError "all commands, even --help, run in the cluster's container. Start it with: ./flotilla up"
+}
 
 $here = Get-FullPath . $PWD.ProviderPath
 $examples = Get-FullPath examples $root
-$workspace = Get-FullPath (docker exec $container printenv FLOTILLA_HOST_WORKSPACE) $root
+$workspace = docker exec $container sh -c 'echo $FLOTILLA_HOST_WORKSPACE'
+if ($LASTEXITCODE) { Stop-WithError "the cluster's container doesn't respond. $workspace" }
+$workspace = Get-FullPath $workspace $root
 $directory = '/workspace'
 if (Test-Within $here $workspace) { $directory += $here.Substring($workspace.Length) }
 
-$translated = @()
-foreach ($argument in $args) {
-  # PowerShell parses a,b as a list.
-  $text = $argument -join ','
-  $translated += if ($args[0] -in 'ssh', 'etcdctl') { $text }
-  elseif ($text -match '^(--[^=]*=)(.*)$') { $Matches[1] + (Convert-Argument $Matches[2]) }
-  else { Convert-Argument $text }
+$translated = @(foreach ($argument in $args) { $argument -join ',' })
+if ($command -notin 'ssh', 'etcdctl') {
+  $translated = @()
+  foreach ($text in @(foreach ($argument in $args) { Expand-Argument $argument })) {
+    $translated += if ($text -match '^(--[^=]*=)(.*)$') { $Matches[1] + (Convert-Argument $Matches[2]) }
+    else { Convert-Argument $text }
+  }
+  if ($translated -like '*/opt/flotilla/examples*') {
+    docker exec $container rm -rf /opt/flotilla/examples
+    docker cp $examples "${container}:/opt/flotilla" | Out-Null
+    if ($LASTEXITCODE) { exit $LASTEXITCODE }
+  }
 }
 
-$isPiped = $MyInvocation.ExpectingInput
 $isTerminal = !($isPiped -or [Console]::IsInputRedirected -or [Console]::IsOutputRedirected)
 $flags = if ($isTerminal) { '-it' } else { '-i' }
-$command = @('exec', $flags, "--workdir=$directory", $container, 'flotilla') + $translated
-if ($isPiped) { $input | docker @command } else { docker @command }
+$exec = @('exec', $flags, "--workdir=$directory", $container, 'flotilla') + $translated
+if ($isPiped) { $input | docker @exec } else { docker @exec }
 exit $LASTEXITCODE

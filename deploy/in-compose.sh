@@ -2,6 +2,7 @@
 # Runs a command of `./flotilla` in the cluster of docker-compose.yml, for users who only have Docker.
 # flotilla.ps1 does the same in PowerShell, and cli/src/in-compose.test.ts tests both.
 set -eu
+unset CDPATH
 root=$(cd "$(dirname "$0")/.." && pwd -P)
 here=$(pwd -P)
 
@@ -11,57 +12,63 @@ fail() {
 }
 
 compose() {
-  (cd "$root" && docker compose "$@")
+  if docker compose version >/dev/null 2>&1; then set -- docker compose "$@"; else set -- docker-compose "$@"; fi
+  (cd "$root" && "$@")
 }
 
-# Prints the absolute path of a file without symbolic links. Only its directory has to exist.
+# Prints the absolute form of a path, without symbolic links to directories. It needn't exist.
 resolve() (
-  if [ -d "$1" ]; then cd -- "$1" && pwd -P; else cd -- "$(dirname -- "$1")" && echo "$(pwd -P)/$(basename -- "$1")"; fi
-) 2>/dev/null
+  if [ -d "$1" ]; then cd -- "$1" && pwd -P; else parent=$(resolve "$(dirname -- "$1")") && echo "${parent%/}/$(basename -- "$1")"; fi
+)
+
+# Succeeds for an argument that is evidently a path of the user's, and not a name such as pod/web.
+is_host_path() {
+  case $1 in
+    . | .. | ./* | ../* | workspace/* | "$root"/* | "$workspace" | "$workspace"/* | "${HOME:-/home}"/*) ;;
+    /*) [ "$command" = check ] && [ -e "$1" ] ;; # others may be meant for the container, or be part of a URL
+    */* | *.*) [ -e "$1" ] ;;
+    *) [ "$command" = check ] && [ "$1" != check ] && [ -e "$1" ] ;; # words such as "chaos" are also directories of the clone
+  esac
+}
 
 # Prints the name by which the container knows a path of the host. Other text stays as it is.
 translate() {
-  # Words such as "chaos" and "cluster" aren't paths, although the clone has such directories.
-  case $1 in */* | *.*) path=$(resolve "$1") || path= ;; *) path= ;; esac
+  is_host_path "$1" || { printf %s "$1"; return; }
+  path=$(resolve "$1")
   case $path/ in
     "$workspace"/*)
-      # A name without a directory may be no path at all, and needs no translation if it is one.
-      case $1 in */*) printf %s "/workspace${path#"$workspace"}" ;; *) printf %s "$1" ;; esac
+      # There, the container has the same working directory, and a name may be more than a file's.
+      case $here/:$1 in "$workspace"/*:*/*) ;; "$workspace"/*) printf %s "$1"; return ;; esac
+      printf %s "/workspace${path#"$workspace"}"
       return ;;
-    "$root"/examples/*)
-      if [ -e "$1" ]; then
-        docker cp "$root/examples" "$container:/opt/flotilla" >/dev/null # the user may have edited them
-        printf %s "/opt/flotilla${path#"$root"}"
-        return
-      fi ;;
+    "$root"/examples/*) [ ! -e "$1" ] || { printf %s "/opt/flotilla${path#"$root"}"; return; } ;;
   esac
-  # Absolute paths outside of the home directory may be meant for the container, or be part of a URL.
-  case $1 in "${HOME:-/home}"/* | [!/]*)
-    if [ -n "$path" ] && [ -e "$1" ]; then fail "the cluster in Docker can't see $1. Copy it into $workspace"; fi ;;
-  esac
-  printf %s "$1"
+  fail "the cluster in Docker can't see $1. Use a path in $workspace"
 }
 
 command -v docker >/dev/null || fail "Flotilla needs either Docker, or Node.js on Linux. This host has neither"
 
-if [ "${1:-}" = up ]; then
-  [ $# = 1 ] || fail "the cluster in Docker takes its options from variables. See docs/guides/docker.md#variables"
-  compose up --wait || { compose logs --no-log-prefix --tail 20 flotilla; exit 1; }
-  echo "The cluster is up. Its dashboard is at $(compose exec -T flotilla flotilla open --print)"
-  echo "Next, try: ./flotilla status"
-  exit
-fi
+command=${1:-}
+case $command in
+  up)
+    [ $# = 1 ] || fail "the cluster in Docker takes its options from variables. See docs/guides/docker.md#variables"
+    compose up --wait || { compose logs --no-log-prefix --tail 20 flotilla; exit 1; }
+    echo "The cluster is up. Its dashboard is at $(compose exec -T flotilla flotilla open --print)"
+    echo "Next, try: ./flotilla status"
+    exit ;;
+  down) fail "the cluster is in Docker. Delete it, with its snapshots, with: docker compose down -v" ;;
+esac
 
 container=$(compose ps --quiet flotilla)
-[ -n "$container" ] || fail "the cluster isn't running. Start it with: ./flotilla up"
+[ -n "$container" ] || fail "all commands, even --help, run in the cluster's container. Start it with: ./flotilla up"
 
-workspace=$(docker exec "$container" printenv FLOTILLA_HOST_WORKSPACE)
-workspace=$(cd "$root" && resolve "$workspace") || fail "the cluster's workspace isn't on this host"
+workspace=$(docker exec "$container" sh -c 'echo "$FLOTILLA_HOST_WORKSPACE"') || fail "the cluster's container doesn't respond. $workspace"
+workspace=$(cd "$root" && resolve "$workspace")
 directory=/workspace
 case $here/ in "$workspace"/*) directory=/workspace${here#"$workspace"} ;; esac
 
 # The arguments of these two commands are meant for a node and for etcd.
-case ${1:-} in ssh | etcdctl) ;; *)
+case $command in ssh | etcdctl) ;; *)
   for argument; do
     shift
     case $argument in
@@ -69,7 +76,13 @@ case ${1:-} in ssh | etcdctl) ;; *)
       *) translated=$(translate "$argument") ;;
     esac
     set -- "$@" "$translated"
-  done ;;
+  done
+
+  # The user may have edited the examples since the image was built.
+  case $* in */opt/flotilla/examples*)
+    docker exec "$container" rm -rf /opt/flotilla/examples
+    docker cp "$root/examples" "$container:/opt/flotilla" >/dev/null ;;
+  esac ;;
 esac
 
 flags=-i

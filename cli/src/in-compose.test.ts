@@ -17,7 +17,8 @@ case $* in
   "compose ps "*) [ -e docker-compose.yml ] && echo c1 ;;
   "compose exec "*) echo http://localhost:7069/ ;;
   "compose "*) echo "$*" ;;
-  *printenv*) echo ./workspace ;;
+  *FLOTILLA_HOST_WORKSPACE*) echo ./workspace ;;
+  *" rm "*) echo removed >&2 ;;
   cp*) echo "copied to $3" >&2 ;;
   *) shift 2; printf '[%s]' "$@"; exit 3 ;;
 esac`;
@@ -67,8 +68,11 @@ for (const { name, command, skip } of SHELLS) {
     });
 
     test("it translates paths in the workspace, also those of new files", () => {
-      const args = ["check", "workspace/my app", `--report=${clone}/workspace/new`];
-      assert.match(flotilla(args).stdout, /\[\/workspace\/my app\]\[--report=\/workspace\/new\]$/);
+      const args = ["check", "workspace/my app", `--report=${clone}/workspace/a/new`];
+      assert.match(
+        flotilla(args).stdout,
+        /\[\/workspace\/my app\]\[--report=\/workspace\/a\/new\]$/,
+      );
     });
 
     test("in the workspace, the container has the same working directory", () => {
@@ -79,16 +83,22 @@ for (const { name, command, skip } of SHELLS) {
     test("it copies the examples, which the user may have edited", () => {
       const { stdout, stderr } = flotilla(["check", "./examples/check"]);
       assert.match(stdout, /\[\/opt\/flotilla\/examples\/check\]$/);
-      assert.equal(stderr, "copied to c1:/opt/flotilla\n");
+      assert.equal(stderr, "removed\ncopied to c1:/opt/flotilla\n");
     });
 
     test("it refuses other files of the user, unless the command is for a node", () => {
-      for (const path of ["../app", join(home, "app/web.yaml")]) {
+      for (const path of ["../app", join(home, "app/web.yaml"), "../app/new.yaml"]) {
         const { status, stdout, stderr } = flotilla(["check", path]);
         assert.deepEqual([status, stdout], [2, ""]);
-        assert.match(stderr, /can't see .*app.*Copy it into .*my clone\/workspace$/m);
+        assert.match(stderr, /can't see .*app.*Use a path in .*my clone\/workspace$/m);
       }
       assert.match(flotilla(["ssh", "cp1", "ls", ".."]).stdout, /\[ls\]\[\.\.\]$/);
+    });
+
+    test("`check` doesn't mistake a directory for one of the same name in the workspace", () => {
+      assert.match(flotilla(["check", "app"], { cwd: home }).stderr, /can't see app\./);
+      assert.match(flotilla(["logs", "app"], { cwd: home }).stdout, /\[logs\]\[app\]$/);
+      assert.match(flotilla(["check", "workspace"]).stdout, /\[check\]\[\/workspace\]$/);
     });
 
     test("up starts the Compose cluster, and prints the dashboard's address", () => {

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { parseDuration } from "@flotilla/base";
+import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
 import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
 import { checkUnlocked } from "@flotilla/cluster-client/drill-lock.ts";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
@@ -45,7 +46,9 @@ export function timelineCommand(program: Command, context: Context): void {
             await fetchDashboard(url, `file?from=${from}`),
             SAVED_TIMELINE,
           );
-          return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);
+          const path = resolve(options.save);
+          context.print(`Saved. Open it in a browser: ${path}\n`);
+          return context.printErr(formatFileHint(context.hostEnv, path));
         }
 
         const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as {

@@ -35,6 +35,8 @@ const env = {
 
 /** Runs Docker Compose with the repository's docker-compose.yml. */
 export const compose = (...args: string[]) => ok("docker-compose", args, { env });
+/** Runs `./flotilla` as it runs in a clone that has no build. */
+export const flotillaFromHost = (...args: string[]) => ok("deploy/in-compose.sh", args, { env });
 /** Runs the host's kubectl, which reaches the cluster through its published port. */
 export const kubectl = (...args: string[]) =>
   ok(clients.kubectl(), ["--request-timeout=10s", ...args], {

@@ -17,6 +17,7 @@ import {
   changeVariables,
   compose,
   dashboardCluster,
+  flotillaFromHost,
   kubectl,
   PROJECT,
   relaxedExperiment,
@@ -106,6 +107,14 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
       .split("\n")
       .filter((file) => !inImage.has(file));
     assert.deepEqual(missing, []);
+  });
+
+  test("./flotilla without Node.js takes paths in the workspace and in the examples", async () => {
+    const saved = join(workspace, "timeline.html");
+    await flotillaFromHost("timeline", "--since=10s", `--save=${saved}`);
+    assert.match(readFileSync(saved, "utf8"), /<html/);
+    const report = await flotillaFromHost("doctor", "--config", "examples/clusters/nodes.yaml");
+    assert.match(report, /✓ kernel-features/);
   });
 
   killLeaderFromDashboard(dashboardCluster(() => cluster));

@@ -4,6 +4,7 @@ import { createInterface } from "node:readline/promises";
 import { errorMessage } from "@flotilla/base";
 import { connectApi } from "@flotilla/chaos-runner";
 import { formatRunCommand } from "@flotilla/chaos-runner/commands";
+import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
 import type { Context } from "@flotilla/cluster-client/context.ts";
 import { getAdminKubeconfig } from "@flotilla/cluster-client/context-files.ts";
 import {
@@ -51,6 +52,7 @@ export async function createExperiment(
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });
   print(`${note}Wrote ${path}. Run it with: ${formatRunCommand(hostEnv, settings)} ${path}\n`);
+  context.printErr(formatFileHint(hostEnv, resolve(path)));
 }
 
 async function findClusterApps({ clock }: Context, settings: Settings, namespace: string) {
