@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { getExceptions } from "./client-addresses.ts";
+import { HIDE_BRIDGE_NETFILTER } from "./testing/pod-network.ts";
 
 test("connections are masqueraded if the endpoint's responses couldn't be routed back", () => {
   const bridge = { name: "cni0", range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
@@ -20,13 +21,6 @@ test("connections are masqueraded if the endpoint's responses couldn't be routed
 const isRoot = process.getuid?.() === 0;
 const UNSHARE = [...(isRoot ? [] : ["--user", "--map-root-user"]), "--net", "--mount"];
 const SCRIPT_PATH = fileURLToPath(new URL("testing/client-addresses.ts", import.meta.url));
-/** Disables and hides bridge-nf-call-iptables, as if br_netfilter weren't loaded. */
-const HIDE = `
-settings=/proc/sys/net/bridge
-if [ -e $settings ]; then
-  echo 0 > $settings/bridge-nf-call-iptables
-  mount -t tmpfs none $settings
-fi`;
 
 const skipReason =
   spawnSync("unshare", [...UNSHARE, "nft", "list", "tables"]).status === 0
@@ -43,7 +37,11 @@ for (const { how, prepare, skip } of [
     skip: skipReason || (!seesBridged && "the module br_netfilter is missing"),
   },
   // Some kernels only let root rewrite the MAC addresses of packets.
-  { how: "without br_netfilter", prepare: HIDE, skip: skipReason || (!isRoot && "needs root") },
+  {
+    how: "without br_netfilter",
+    prepare: HIDE_BRIDGE_NETFILTER,
+    skip: skipReason || (!isRoot && "needs root"),
+  },
 ]) {
   test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;

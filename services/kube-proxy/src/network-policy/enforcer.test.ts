@@ -6,6 +6,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
+import type { Bridge } from "../pod-bridges.ts";
 import { Enforcer } from "./enforcer.ts";
 
 const DENY = {
@@ -32,6 +33,8 @@ async function setUp(t: TestContext) {
 
   const scripts: string[] = [];
   const events: string[] = [];
+  const bridges: Bridge[] = [];
+  const redirected: string[] = [];
   const broken = { message: "", bridges: "" };
   const stop = new AbortController();
   t.after(() => stop.abort());
@@ -62,9 +65,10 @@ async function setUp(t: TestContext) {
         if (broken.message) throw new Error(broken.message);
         scripts.push(script);
       },
-      bridges: () => [],
-      async redirectBridges() {
+      bridges: () => [...bridges],
+      async redirectBridges(current) {
         if (broken.bridges) throw new Error(broken.bridges);
+        redirected.push(...current.map(({ name }) => name));
       },
       families: () => ["IPv4"],
     },
@@ -91,6 +95,8 @@ async function setUp(t: TestContext) {
     enforcer,
     scripts,
     events,
+    bridges,
+    redirected,
     broken,
     advance,
     informerStarts: () => informerStarts,
@@ -171,4 +177,17 @@ test("a kernel that can't filter within a bridge still gets the rules, and the p
   assert.deepEqual(events, [
     "Warning NotEnforced deny: node n1 can't enforce this policy between its own pods: no br_netfilter",
   ]);
+});
+
+test("a bridge that appears later is redirected, although the rules stay the same", async (t) => {
+  const { api, enforcer, scripts, bridges, redirected, advance } = await setUp(t);
+  await api.create(NetworkPolicies, DENY);
+  await enforcer.start();
+  await advance();
+  const scriptCount = scripts.length;
+
+  bridges.push({ name: "cni0", range: "10.244.1.0/24", mac: "0a:58:00:00:00:01" });
+  enforcer.setServices([]);
+  await advance();
+  assert.deepEqual([scripts.length, redirected], [scriptCount, ["cni0"]]);
 });

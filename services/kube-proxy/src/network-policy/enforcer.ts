@@ -74,6 +74,8 @@ export class Enforcer {
   private readonly mutex = new Mutex();
   /** The current kernel state, or undefined if it is unknown. */
   private applied: Ruleset | undefined;
+  /** The bridges whose traffic was last redirected. */
+  private redirected: readonly Bridge[] = [];
   private lastEventMs = Number.NEGATIVE_INFINITY;
   private stopped = false;
   /** How long it took to compute the rules the last time. */
@@ -224,14 +226,16 @@ export class Enforcer {
   private write(next: Ruleset, bridges: readonly Bridge[]): void {
     void this.mutex.runExclusive(async () => {
       const script = change(this.applied, next);
-      if (!script || !this.watching) return;
+      const isCurrent = !script && JSON.stringify(bridges) === JSON.stringify(this.redirected);
+      if (isCurrent || !this.watching) return;
       this.applied = undefined;
       let unenforced = "between pods, only for Services";
       try {
-        await this.deps.nft(script);
+        if (script) await this.deps.nft(script);
         unenforced = "between its own pods";
         await this.deps.redirectBridges(bridges);
         this.applied = next;
+        this.redirected = bridges;
         this.lastEventMs = Number.NEGATIVE_INFINITY;
       } catch (error) {
         this.reportFailure(unenforced, (error as Error).message);

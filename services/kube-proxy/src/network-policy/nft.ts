@@ -6,6 +6,9 @@ import type { Grant } from "./grants.ts";
 
 export const TABLE = "flotilla-policy";
 
+/** The rules name this bridge before it exists, so that they already apply to a node's first pod. */
+const DEFAULT_BRIDGE = "cni0";
+
 /**
  * The bit that is set in the mark of connections whose first packet was seen from the server's
  * side.
@@ -61,7 +64,7 @@ export function render(
     for (const [name, set] of buildSets(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
     sets.set(`${layer.table} pod_interfaces`, {
       type: "ifname",
-      elements: new Set(podInterfaces.map((name) => `"${name}"`)),
+      elements: new Set([DEFAULT_BRIDGE, ...podInterfaces].map((name) => `"${name}"`)),
     });
   }
   const chains = new Map(layers.map((layer) => [layer.table, ipChains(compiled, layer)]));
