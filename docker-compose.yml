@@ -65,7 +65,8 @@ services:
       FLOTILLAD_COMPOSE_CLUSTER: flotilla
       FLOTILLAD_COMPOSE_API_PORT: ${FLOTILLA_API_PORT:-6443}
       FLOTILLAD_DASHBOARD_PORT: ${FLOTILLA_DASHBOARD_PORT:-7069}
-      FLOTILLA_RUNTIME: process
+      # For a new cluster. By default, each node runs its pods in its own Docker engine. With `process`, they are plain processes.
+      FLOTILLA_RUNTIME:
       FLOTILLA_WORKERS: ${FLOTILLA_WORKERS:-3}
       FLOTILLA_TIMEOUT: ${FLOTILLA_TIMEOUT:-120}
       FLOTILLA_PROJECT: ${COMPOSE_PROJECT_NAME:-}

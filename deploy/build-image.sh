@@ -92,6 +92,19 @@ if [ -n "$plugins" ]; then
   cp -RL "$plugins" "$root/usr/lib/cni"
   takeLibraries "$plugins"/*
 else echo "CNI plugins not found: the nodes of this image will only have the built-in ones" >&2; fi
+# Each node runs a Docker engine.
+for program in docker dockerd docker-init docker-proxy containerd containerd-shim-runc-v2 runc; do
+  if path=$(command -v $program); then take "$path" /usr/bin/$program
+  else echo "$program not found: with this image, Docker Compose may need FLOTILLA_RUNTIME=process" >&2; fi
+done
+for plugin in compose buildx; do
+  path=$(docker info --format "{{range .ClientInfo.Plugins}}{{if eq .Name \"$plugin\"}}{{.Path}}{{end}}{{end}}")
+  if [ -x "$path" ]; then take "$path" /usr/libexec/docker/cli-plugins/docker-$plugin
+  else echo "docker $plugin not found: the nodes of this image won't have it" >&2; fi
+done
+if [ -x /usr/bin/sudo ]; then
+  for file in /usr/bin/sudo /usr/libexec/sudo/sudoers.so /usr/lib/*/security/pam_permit.so; do take "$file" "$file"; done
+else echo "sudo not found: this image won't have it" >&2; fi
 # Disk faults load libfuse at run time.
 set -- /usr/lib/*/libfuse3.so.[34]
 if [ -e "$1" ]; then take "$1" "$1"

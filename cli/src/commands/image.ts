@@ -167,8 +167,8 @@ function docker(hostEnv: Context["hostEnv"], endpoint: string, ...args: string[]
   });
 }
 
-/** Resolves to the endpoint of the Docker engine that runs the cluster's pods, if one does. */
+/** Resolves to the endpoint of the host's Docker engine, if that runs the cluster's pods. */
 async function findDockerEndpoint(control: Control): Promise<string | undefined> {
   const { config } = await control.call(ControlService.status, {});
-  return config?.runtime === "docker" ? config.dockerEndpoint : undefined;
+  return config?.dockerEndpoint || undefined;
 }

@@ -83,7 +83,10 @@ export function deleteCluster(
  * @throws SpecError if the request is invalid, and DamagedFileError
  */
 export async function checkHost(
-  config: Pick<FlotilladConfig, "stateDir" | "install" | "isRoot" | "bindAddress">,
+  config: Pick<
+    FlotilladConfig,
+    "stateDir" | "install" | "isRoot" | "bindAddress" | "hasContainerNodes"
+  >,
   request: ClusterRequest,
 ): Promise<Finding[]> {
   const layout = clusterLayout(config.stateDir);
@@ -136,6 +139,7 @@ export async function createFlotillad(
     connectDocker: createDocker,
     registries,
     bindAddress,
+    hasContainerNodes: config.hasContainerNodes,
   };
 
   const flotillad = await serveCluster(

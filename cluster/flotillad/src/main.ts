@@ -120,6 +120,7 @@ await runMain(
         install,
         isRoot,
         bindAddress: flags["bind-address"],
+        hasContainerNodes: flags["compose-cluster"] === basename(flags["state-dir"]),
       };
       const findings = await checkHost(config, JSON.parse(await text(process.stdin))).catch(
         (error) => {

@@ -21,6 +21,7 @@ import { watchConnections } from "./node/connections.ts";
 import { serveExec } from "./node/exec.ts";
 import { execInPod } from "./node/exec-in-pod.ts";
 import { listeningPods } from "./node/listening.ts";
+import { LoopbackForwarder } from "./node/loopback-forwarder.ts";
 import { type AgentDeps, Node } from "./node/node.ts";
 import { signalTarget } from "./node/signals.ts";
 import { NodeFiles } from "./snapshots/files.ts";
@@ -51,6 +52,7 @@ interface Configured {
 /** Implements flotilla.node.v1.NodeAgent. */
 export class Agent {
   private readonly deps: AgentDeps;
+  private readonly registry: LoopbackForwarder;
   private configured: Configured | undefined;
   private server: RunningServer | undefined;
   private toolsServer: Promise<RunningServer | undefined> | undefined;
@@ -59,6 +61,7 @@ export class Agent {
 
   constructor(deps: AgentDeps) {
     this.deps = deps;
+    this.registry = new LoopbackForwarder(deps.log);
   }
 
   /** Returns the agent's node, or undefined until the agent is configured. */
@@ -83,6 +86,7 @@ export class Agent {
   async close(): Promise<void> {
     await this.configured?.faults.healAll();
     this.crashTimer?.cancel();
+    this.registry.set(undefined);
     this.node?.close();
     await (await this.toolsServer)?.stop();
     await this.server?.stop();
@@ -166,6 +170,7 @@ export class Agent {
     this.configured ??= this.create(config);
     const { node } = this.configured;
     node.config = config;
+    this.registry.set(config.registry);
     if (node.power.state !== NodeStatus_Power.OFF) node.power.applyResources();
     return this.status();
   }

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { waitFor } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
+import { PowerRequest_Action } from "@flotilla/rpc/node";
 import { Agent } from "./agent.ts";
 import type { AgentDeps } from "./node/node.ts";
 
@@ -31,7 +32,9 @@ export async function createNodeAgent(deps: AgentDeps, socket: string): Promise<
     shutdownTimeoutMs: SHUTDOWN_TIMEOUT_MS,
     async stop() {
       const { node } = agent;
-      if (node?.config.sandbox?.$case === "container") await node.power.shutDownForGood();
+      if (node?.config.sandbox?.$case === "container") {
+        await node.power.perform(PowerRequest_Action.SHUT_DOWN);
+      }
       await agent.close();
     },
   };

@@ -5,12 +5,6 @@ import { pipeline } from "node:stream/promises";
 import { type Clock, type Logger, waitFor } from "@flotilla/base";
 import { type DaemonApiVersions, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
 
-/** The result of inspecting the container in which flotillad runs. */
-export interface ContainerInspect {
-  HostConfig: { PidMode: string };
-  Mounts: { Source?: string; Destination: string }[];
-}
-
 interface DockerVersion extends DaemonApiVersions {
   Version: string;
   KernelVersion?: string;
@@ -31,7 +25,6 @@ export interface Docker {
    * our API versions.
    */
   describe(): Promise<{ version: DockerVersion; info: DockerInfo | undefined }>;
-  container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
   /** Returns an image's ID, or undefined if there is no image with this name. */
   imageId(name: string): Promise<string | undefined>;
@@ -112,10 +105,6 @@ export function createDocker(endpoint: string): Docker {
         ({ code }) => code === 200,
         () => false,
       ),
-    async container(id) {
-      const { code, body } = await call("GET", `/containers/${id}/json`);
-      return code === 200 ? (JSON.parse(body) as ContainerInspect) : undefined;
-    },
     async ids(labels) {
       const filters = encodeURIComponent(JSON.stringify({ label: labels }));
       const { code, body } = await call("GET", `/containers/json?all=true&filters=${filters}`);

@@ -9,7 +9,6 @@ export {
 } from "./cgroups.ts";
 export { SystemContainers } from "./containers.ts";
 export {
-  type ContainerInspect,
   createDocker,
   type Docker,
   eachContainer,

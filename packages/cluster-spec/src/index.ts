@@ -135,6 +135,7 @@ export {
   type PortMapping,
   type Role,
   SpecError,
+  usesHostDocker,
   validateSpec,
   withNode,
 } from "./spec.ts";

@@ -42,6 +42,8 @@ export interface Layout {
   registry: string;
   /** Socket on which flotillad pulls and removes images for the nodes. */
   imagesSocket: string;
+  /** Socket of the cluster's own image registry. */
+  registrySocket: string;
   /** Socket of the registry mirror from which containerd on each node pulls images. */
   mirrorSocket: string;
   /** File with the token that the mirror requires. */
@@ -148,6 +150,7 @@ export function clusterLayout(state: string): Layout {
     cloud: join(state, "cloud"),
     registry: join(state, "registry"),
     imagesSocket: join(shared, "images.sock"),
+    registrySocket: join(run, "images.sock"),
     mirrorSocket: join(run, "mirror.sock"),
     mirrorToken: join(state, "mirror-token"),
     imageStore: join(isTemporary ? state : home, ".images"),

@@ -58,7 +58,10 @@ export interface ClusterSpec extends Settings, DistributionSpec {
   registryPort?: number;
   /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
+  /** The address of the host's Docker engine. It only matters if `usesHostDocker`. */
   dockerEndpoint: string;
+  /** Set if the runtime is Docker, and each node has an engine of its own, as under Compose. */
+  dockerInNodes?: true;
   network: Network;
   /**
    * The user's flags for components. They take precedence over the flags that the cluster itself
@@ -343,3 +346,7 @@ export function describeSpec(spec: ClusterSpec): string {
   const workers = spec.nodes.length - planes;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
+
+/** Returns whether the pods of all nodes are containers of one Docker engine, outside the nodes. */
+export const usesHostDocker = (spec: Pick<ClusterSpec, "runtime" | "dockerInNodes">): boolean =>
+  spec.runtime === "docker" && !spec.dockerInNodes;

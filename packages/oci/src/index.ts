@@ -9,6 +9,7 @@ export {
   prune,
 } from "./image-gc.ts";
 export { imageFromBinary } from "./in-memory-image.ts";
+export { getPlatform } from "./manifest.ts";
 export { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
 export { type Proxies, readProxies } from "./proxy.ts";
 export { type PullConfig, type PullProgress, pullImage } from "./pull.ts";

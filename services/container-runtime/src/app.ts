@@ -26,6 +26,7 @@ export interface ContainerRuntimeConfig extends ProcessConfig {
   /** The handler for pods that don't specify one. "" means the first of `handlers`. */
   defaultHandler: string;
   dockerEndpoint: string;
+  dockerInNode: boolean;
   node: NodeOnHost;
   /** Labels of every Docker container. */
   labels: Record<string, string>;

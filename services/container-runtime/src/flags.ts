@@ -1,7 +1,7 @@
 import { PAUSE_IMAGE } from "@flotilla/cri/pause.ts";
 import { DEFAULT_IMAGE_GC_POLICY, type Proxies } from "@flotilla/oci";
 import type { FlagSpecs, Flags } from "@flotilla/process";
-import type { PullSettings } from "./process/image-source.ts";
+import type { PullSettings } from "./image-source.ts";
 
 export const FLAGS = {
   listen: {
@@ -88,6 +88,11 @@ export const FLAGS = {
     type: "string",
     default: "unix:///var/run/docker.sock",
     help: "where the Docker daemon listens",
+  },
+  "docker-in-node": {
+    type: "bool",
+    default: false,
+    help: "whether the Docker daemon belongs to this node and starts with it. It then gets its images from --image-dir and --image-store",
   },
   "node-root": {
     type: "string",

@@ -26,6 +26,7 @@ await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
     handlers: flags.handlers,
     defaultHandler: flags["default-handler"],
     dockerEndpoint: flags["docker-endpoint"],
+    dockerInNode: flags["docker-in-node"],
     labels: flags.labels,
     pauseImage: flags["pod-sandbox-image"],
   }),

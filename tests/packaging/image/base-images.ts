@@ -31,7 +31,7 @@ const EXCLUDED_PATHS = [
 ];
 
 /**
- * Builds an image with the same packages as Docker Hub's `debian:bookworm-slim`, unless it already
+ * Builds an image with the same packages as Docker Hub's `debian:trixie-slim`, unless it already
  * exists.
  */
 export async function debianImage(name: string, dir: string): Promise<void> {
@@ -41,13 +41,13 @@ export async function debianImage(name: string, dir: string): Promise<void> {
     "--quiet",
     "--variant=minbase",
     ...EXCLUDED_PATHS.map((path) => `--dpkgopt=path-exclude=${path}`),
-    "bookworm",
+    "trixie",
     archive,
   ]);
   await ok("docker", ["import", archive, name]);
 }
 
-/** Builds an image with Node and npm at the same paths as Docker Hub's `node:24-bookworm-slim`. */
+/** Builds an image with Node and npm at the same paths as Docker Hub's `node:24-trixie-slim`. */
 export async function nodeImage(name: string, base: string, dir: string): Promise<void> {
   const context = join(dir, "node");
   const modules = join(context, "usr/local/lib/node_modules");

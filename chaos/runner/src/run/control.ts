@@ -261,7 +261,7 @@ async function holdNftables(
 async function ensurePauseImage(channel: Channel): Promise<void> {
   const options = { timeoutMs: TIMEOUT_MS };
   const { config } = await channel.call(ControlService.status, {}, options);
-  if (config?.runtime === "docker") return; // its adapter has built the image
+  if (config?.runtime === "docker") return; // its adapter builds the image
 
   const { images } = await channel.call(ControlService.listImages, {}, options);
   if (images.some(({ name }) => name === PAUSE_IMAGE)) return;

@@ -25,14 +25,7 @@ import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { caCertHash } from "@flotilla/pki";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
-import {
-  CRI_PREFIX,
-  readNodeFile,
-  removeContainers,
-  type Supervised,
-  unmountAll,
-  unmountSecrets,
-} from "@flotilla/supervisor";
+import { CRI_PREFIX, readNodeFile, type Supervised, unmountSecrets } from "@flotilla/supervisor";
 import {
   choosePort,
   cloudToken,
@@ -59,9 +52,7 @@ import { listPendingLosses, type Permit } from "../gate/index.ts";
 import {
   type ComponentStatus,
   CrashLoopDetector,
-  clusterLabels,
   createHollowProcess,
-  currentContainerId,
   HollowNodes,
   kubeletFiles,
   lastError,
@@ -649,16 +640,6 @@ export class Cluster {
     await this.deps.uplink?.close(this.spec.network);
     await this.deps.driver.destroy();
     await unmountSecrets(this.layout.state, this.deps.log);
-    // If flotillad runs in a container, that container may be removed next, and the pods'
-    // containers would be leaked.
-    if (
-      this.spec.runtime !== "docker" ||
-      !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))
-    ) {
-      return;
-    }
-    await this.removeContainers();
-    await unmountAll(this.layout.state, this.deps.log);
   }
 
   /**
@@ -674,12 +655,6 @@ export class Cluster {
         signal,
       }),
     ).catch((error) => log.debug("could not delete the controller manager's lease", { error }));
-  }
-
-  private async removeContainers(): Promise<void> {
-    if (await this.deps.docker.ping()) {
-      await removeContainers(this.deps, clusterLabels(this.spec.name, this.layout));
-    }
   }
 
   /**

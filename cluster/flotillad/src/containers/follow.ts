@@ -10,10 +10,9 @@ import {
 } from "@flotilla/cluster-spec";
 import type { Presence } from "@flotilla/control/nodes.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { eachContainer, unmountAll } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
-import { type NodeHandle, nodeContainerLabels, removeNode } from "../nodes/index.ts";
+import { type NodeHandle, removeNode } from "../nodes/index.ts";
 import { ContainerFile } from "./container-file.ts";
 import { Readiness } from "./readiness.ts";
 
@@ -148,26 +147,15 @@ class Follower {
     const before = followed.presence;
     followed.presence = node.container;
     if (followed.presence === "absent") followed.isCurrent = false;
-    if (followed.presence !== before) await this.changed(cluster, node, before);
+    if (followed.presence !== before) {
+      const { name, container } = node;
+      this.deps.log.info("a node's container has changed its state", { node: name, container });
+      if (container === "absent") cluster.setDown(name, true);
+    }
     if (followed.presence !== "responsive" || followed.isCurrent) return;
     const file = await ContainerFile.open(node, join(cluster.layout.agents, `${node.name}.file`));
     followed.file?.close();
     followed.file = file;
     followed.isCurrent = true;
-  }
-
-  private async changed(cluster: Cluster, node: NodeHandle, before: Presence): Promise<void> {
-    const { log } = this.deps;
-    const { name, container, context } = node;
-    log.info("a node's container has changed its state", { node: name, container });
-    if (container === "absent") cluster.setDown(name, true);
-    if (cluster.spec.runtime !== "docker" || before === "absent") return;
-    // The pods are containers next to the node's, so the engine hasn't done the same to them.
-    const docker = this.daemon.deps.connectDocker(cluster.spec.dockerEndpoint);
-    const action = ({ absent: "remove", silent: "pause", responsive: "unpause" } as const)[
-      container
-    ];
-    await eachContainer({ docker, log }, nodeContainerLabels(context), (id) => docker[action](id));
-    if (node.container === "absent") await unmountAll(cluster.layout.node(name).root, log);
   }
 }

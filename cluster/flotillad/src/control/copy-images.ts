@@ -21,7 +21,7 @@ import type { CopyImagesRequest } from "@flotilla/rpc/control";
 import type { Docker } from "@flotilla/supervisor";
 import { claimSharedImages } from "../cluster/index.ts";
 import { readState } from "../config/index.ts";
-import { containerdPaths } from "../nodes/index.ts";
+import { containerdPaths, DOCKER_PATHS } from "../nodes/index.ts";
 import { runAsOwner } from "../snapshots/index.ts";
 import { ContainerdImages } from "./containerd-images.ts";
 
@@ -136,14 +136,26 @@ async function connectRuntime(
     return (name, archive) => containerd.save(name, archive);
   }
 
-  const endpoint = spec?.dockerEndpoint ?? defaultDockerEndpoint;
-  if (!endpoint.startsWith("unix://")) return undefined;
-  const docker = connectDocker(endpoint);
-  if (!(await docker.ping())) return undefined;
+  const endpoints = spec?.dockerInNodes
+    ? spec.nodes.map(({ name }) => `unix://${source.node(name).root}${DOCKER_PATHS.socket}`)
+    : [spec?.dockerEndpoint ?? defaultDockerEndpoint];
+  const engines: ReturnType<typeof connectDocker>[] = [];
+  for (const endpoint of endpoints.filter((each) => each.startsWith("unix://"))) {
+    const docker = connectDocker(endpoint);
+    if (await docker.ping()) engines.push(docker);
+  }
+
+  const store = new ImageStore(source.imageStore, clock);
   return async (name, archive) => {
-    // By name, Docker would save all tags of a name that has none.
-    const id = await docker.imageId(name);
-    if (id) await docker.saveImage(id, archive);
-    return id !== undefined;
+    // The nodes' engines only have copies of the images in the store.
+    if (spec?.dockerInNodes && store.find(name)) return false;
+    for (const docker of engines) {
+      // By name, Docker would save all tags of a name that has none.
+      const id = await docker.imageId(name);
+      if (!id) continue;
+      await docker.saveImage(id, archive);
+      return true;
+    }
+    return false;
   };
 }

@@ -8,6 +8,7 @@ import {
   getProxyMode,
   getRole,
   nodeAddress,
+  usesHostDocker,
 } from "@flotilla/cluster-spec";
 import { describeComponents } from "@flotilla/control/nodes.ts";
 import type { CloudNode, ClusterSummary, StatusReply } from "@flotilla/rpc/control";
@@ -78,7 +79,7 @@ function summarizeSpec(spec: ClusterSpec): ClusterSummary {
     name,
     runtime,
     failover,
-    dockerEndpoint,
+    dockerEndpoint: usesHostDocker(spec) ? dockerEndpoint : "",
     servicesPort,
     registryPort,
     upstream: getDistribution(spec).releases[0]?.version,

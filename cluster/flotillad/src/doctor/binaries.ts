@@ -11,6 +11,7 @@ const PACKAGES = {
   containerd: "containerd",
   "containerd-shim-runc-v2": "containerd",
   ctr: "containerd",
+  dockerd: "docker.io",
   crun: "crun",
   catatonit: "catatonit",
   runc: "runc",

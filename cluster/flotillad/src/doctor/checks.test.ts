@@ -193,7 +193,7 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
   [
     "a container with Docker's socket",
     docker({ sharesPidsAndPaths: false }),
-    /^error docker.*pods-in-docker/s,
+    /^error docker.*Under Docker Compose/s,
   ],
   [
     "a remote Docker",

@@ -10,13 +10,9 @@ import { dockerProblem, inspectDocker } from "./docker.ts";
 
 const ID = "4f".repeat(32);
 const IN_CONTAINER = `871 860 254:0 /var/lib/docker/containers/${ID}/resolv.conf /etc/resolv.conf rw,relatime - ext4 /dev/vda rw\n`;
-const DIR = "/var/lib/docker/volumes/flotilla-compose/_data";
 
-/**
- * Starts a fake Docker 29.0, which only serves API 1.44. `container` describes the container with
- * ID. Resolves to its endpoint.
- */
-async function fakeDocker(t: TestContext, container?: object): Promise<string> {
+/** Starts a fake Docker 29.0, which only serves API 1.44. Resolves to its endpoint. */
+async function fakeDocker(t: TestContext): Promise<string> {
   const responses: Record<string, object | undefined> = {
     "/version": {
       Version: "29.0.0",
@@ -29,7 +25,6 @@ async function fakeDocker(t: TestContext, container?: object): Promise<string> {
       CgroupDriver: "systemd",
       SecurityOptions: ["name=cgroupns"],
     },
-    [`/v1.44/containers/${ID}/json`]: container,
   };
 
   const server = createServer(({ url = "" }, response) =>
@@ -45,11 +40,7 @@ async function fakeDocker(t: TestContext, container?: object): Promise<string> {
 }
 
 async function problemAt(endpoint: string, mounts = "", kernel = "6.12"): Promise<string> {
-  const facts = await inspectDocker(endpoint, createDocker(endpoint), {
-    kernel,
-    mounts,
-    stateDir: `${DIR}/flotilla`,
-  });
+  const facts = await inspectDocker(endpoint, createDocker(endpoint), { kernel, mounts });
   return dockerProblem(facts, true)?.message ?? "";
 }
 
@@ -67,18 +58,6 @@ test("a missing or remote Docker is a result, not an exception", async () => {
   assert.match(await problemAt("tcp://192.0.2.1:2376"), /is remote/);
 });
 
-test("a containerized flotillad can only use Docker if it shares the host's PID namespace and paths", async (t) => {
-  const problem = async (PidMode: string, Destination: string) =>
-    problemAt(
-      await fakeDocker(t, { HostConfig: { PidMode }, Mounts: [{ Source: DIR, Destination }] }),
-      IN_CONTAINER,
-    );
-  assert.equal(await problem("host", DIR), "");
-  assert.match(await problem("", DIR), /doesn't share/);
-  assert.match(await problem("host", "/var/lib/flotilla"), /doesn't share/);
-  assert.match(
-    await problemAt(await fakeDocker(t), IN_CONTAINER),
-    /doesn't share/,
-    "the container belongs to another engine",
-  );
+test("a flotillad in a container can't use the host's Docker", async (t) => {
+  assert.match(await problemAt(await fakeDocker(t), IN_CONTAINER), /doesn't share/);
 });

@@ -1,6 +1,6 @@
 import { DOCKER_API_VERSIONS, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
 import type { Docker } from "@flotilla/supervisor";
-import { currentContainerId } from "../nodes/index.ts";
+import { currentContainerId } from "./current-container.ts";
 import type { DockerFacts } from "./facts.ts";
 import { error, type Verdict } from "./report.ts";
 
@@ -9,14 +9,12 @@ interface LocalSystem {
   kernel: string;
   /** The content of /proc/self/mountinfo. */
   mounts: string;
-  /** The cluster's state directory, which contains the pods' volumes. */
-  stateDir: string;
 }
 
 /** Queries the engine at `endpoint`. A failure is one of the possible results. */
 export async function inspectDocker(
   endpoint: string,
-  docker: Pick<Docker, "describe" | "container">,
+  docker: Pick<Docker, "describe">,
   local: LocalSystem,
 ): Promise<DockerFacts> {
   if (!endpoint.startsWith("unix://")) return { endpoint, state: "remote" };
@@ -30,31 +28,13 @@ export async function inspectDocker(
       rootDir: info?.DockerRootDir ?? "",
       isRootless: info?.SecurityOptions?.includes("name=rootless") ?? false,
       sharesKernel: version.KernelVersion === local.kernel,
-      sharesPidsAndPaths: info === undefined || (await sharesPidsAndPaths(docker, local)),
+      sharesPidsAndPaths: currentContainerId(local.mounts) === undefined,
     };
     return { endpoint, state: "running", engine };
   } catch (failure) {
     const { code, message } = failure as NodeJS.ErrnoException;
     return { endpoint, state: "unreachable", code, error: message };
   }
-}
-
-/**
- * Returns whether Docker sees the same process IDs and paths as flotillad. If flotillad runs in a
- * container, Docker may see different pids and different files at the same paths.
- */
-async function sharesPidsAndPaths(
-  docker: Pick<Docker, "container">,
-  { mounts, stateDir }: LocalSystem,
-): Promise<boolean> {
-  const id = currentContainerId(mounts);
-  if (!id) return true;
-  const container = await docker.container(id);
-  if (container?.HostConfig.PidMode !== "host") return false;
-  return container.Mounts.some(
-    ({ Source, Destination }) =>
-      Source === Destination && `${stateDir}/`.startsWith(`${Destination}/`),
-  );
 }
 
 const SELECT_LOCAL =
@@ -98,8 +78,8 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
   }
   if (!sharesPidsAndPaths) {
     return error(
-      "flotillad's container doesn't share the host's PID namespace and state directory with Docker",
-      "Start it with deploy/pods-in-docker.yml (docs/guides/docker.md).",
+      `flotillad runs in a container, whose process IDs and paths ${at} doesn't share`,
+      "Under Docker Compose, each node has an engine of its own (docs/guides/docker.md).",
     );
   }
 

@@ -4,7 +4,10 @@ import type { KernelFeatureName } from "./kernel-features.ts";
 
 /** Everything that the checks know about a host and about the cluster that should run on it. */
 export interface HostFacts {
-  spec: Pick<ClusterSpec, "runtime" | "nodes" | "network" | "flags" | "upstream" | "blank">;
+  spec: Pick<
+    ClusterSpec,
+    "runtime" | "dockerInNodes" | "nodes" | "network" | "flags" | "upstream" | "blank"
+  >;
   /** Whether the cluster is running. A running cluster already holds its ports and its memory. */
   isRunning: boolean;
   isRoot: boolean;

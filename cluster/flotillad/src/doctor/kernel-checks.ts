@@ -1,5 +1,5 @@
 /** Checks of the kernel's features, and of this user's permission to use them. */
-import { getDistribution, getProxyMode } from "@flotilla/cluster-spec";
+import { getDistribution, getProxyMode, usesHostDocker } from "@flotilla/cluster-spec";
 import { DELEGATION_PROBLEMS } from "@flotilla/supervisor";
 import { type Binary, installCommand } from "./binaries.ts";
 import type { HostFacts, Sysctl } from "./facts.ts";
@@ -143,8 +143,9 @@ export function kernelFeatures(facts: HostFacts): Verdict {
   const canProbe = namespaces.state === "created" && binaries.has("nft");
   if (!canProbe || namespaces.missingFeatures.includes("nat")) return skipped("needs nftables");
 
+  // The checks network-modules and docker report those that are left out here.
   const missing: KernelFeatureName[] = namespaces.missingFeatures
-    .filter((name) => name !== "veth" && name !== "bridge")
+    .filter((name) => name !== "veth" && name !== "bridge" && name !== "dockerNetworks")
     .filter((name) => name !== "upstreamProxy" || spec.upstream);
   if (missing.length === 0) {
     return ok("NetworkPolicies, kube-proxy's nftables mode and network faults have what they need");
@@ -219,7 +220,7 @@ const DELEGATION_REMEDIES: Record<keyof typeof DELEGATION_PROBLEMS, string> = {
 
 export function cgroups({ cgroups, delegation, spec }: HostFacts): Verdict {
   const { version, controllers, isWritable } = cgroups;
-  const effect = `CPU and memory limits are not enforced${spec.runtime === "docker" ? " for pods of the process runtime" : ""}`;
+  const effect = `CPU and memory limits are not enforced${usesHostDocker(spec) ? " for pods of the process runtime" : ""}`;
   const missing = ["cpu", "memory"].filter((name) => !controllers.includes(name));
   if (missing.length > 0) {
     return warning(

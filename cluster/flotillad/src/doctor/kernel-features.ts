@@ -94,6 +94,13 @@ export const KERNEL_FEATURES = {
     modules: ["nft_fwd_netdev"],
     probe: PROBE_DIVERSION,
   },
+  dockerNetworks: {
+    title: "iptables' addrtype, conntrack and MASQUERADE",
+    effect: "the nodes' Docker engines can't start",
+    modules: ["nft_compat", "xt_addrtype", "xt_conntrack", "xt_MASQUERADE"],
+    probe:
+      "iptables -t nat -A POSTROUTING -m addrtype --src-type LOCAL -m conntrack --ctstate NEW -j MASQUERADE",
+  },
   upstreamProxy: {
     title: "nftables' fib and numgen",
     effect: "the nftables mode of upstream's kube-proxy fails",

@@ -2,6 +2,7 @@
 import { type Binary, installCommand } from "./binaries.ts";
 import { dockerProblem } from "./docker.ts";
 import type { HostFacts } from "./facts.ts";
+import { KERNEL_FEATURES } from "./kernel-features.ts";
 import { error, ok, skipped, type Verdict } from "./report.ts";
 
 const USE_PROCESS = "Or create the cluster with --runtime process.";
@@ -21,7 +22,33 @@ export function crun({ binaries }: HostFacts): Verdict {
   );
 }
 
-export function docker({ docker, spec, isRoot }: HostFacts): Verdict {
+const DOCKER_ENGINE: readonly Binary[] = [
+  "dockerd",
+  "containerd",
+  "containerd-shim-runc-v2",
+  "runc",
+];
+
+/** Checks what the nodes of a Compose project need to run their own Docker engines. */
+function dockerInNodes({ binaries, cgroups, namespaces }: HostFacts): Verdict {
+  const useProcess =
+    "To run pods without Docker, create the cluster with FLOTILLA_RUNTIME=process.";
+  const missing = DOCKER_ENGINE.filter((name) => !binaries.has(name));
+  if (missing.length > 0) return error(`this image has no ${missing.join(", ")}`, useProcess);
+  if (!cgroups.isWritable) {
+    return error("the nodes' engines can't start containers without cgroups", useProcess);
+  }
+  if (namespaces.state === "created" && namespaces.missingFeatures.includes("dockerNetworks")) {
+    const { title, effect, modules } = KERNEL_FEATURES.dockerNetworks;
+    const load = `On the host, run: sudo modprobe --all ${modules.join(" ")}`;
+    return error(`the kernel lacks ${title}, so ${effect}`, load, useProcess);
+  }
+  return ok("each node has an engine of its own");
+}
+
+export function docker(facts: HostFacts): Verdict {
+  const { docker, spec, isRoot } = facts;
+  if (spec.dockerInNodes) return dockerInNodes(facts);
   const problem = docker && dockerProblem(docker, isRoot);
   if (!docker || spec.runtime !== "docker") {
     return skipped(`the runtime is ${spec.runtime}${problem ? `; ${problem.message}` : ""}`);

@@ -21,12 +21,14 @@ import {
   nodeCommand,
   type Role,
   tracingArgs,
+  usesHostDocker,
   withFlags,
 } from "@flotilla/cluster-spec";
 import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
 import { CNI_BIN } from "./cni-plugins.ts";
 import { containerdPaths } from "./containerd.ts";
+import { DOCKER_PATHS, DOCKER_SERVICES, getDockerEnvironment } from "./docker-engine.ts";
 import type { Driver } from "./driver.ts";
 import {
   formatKubeadmFlags,
@@ -87,20 +89,22 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
       ...more,
     });
 
+  const ownEngine = () =>
+    Object.entries(DOCKER_SERVICES).map(([name, argv]) => {
+      const env = { PATH: NODE_INSTALL.path, ...getDockerEnvironment(context) };
+      return service(name, argv, { command: { argv, env } });
+    });
+  const hostEngineAdapter = () => {
+    const argv = [...nodeCommand(install, "container-runtime"), ...hostDockerArgs(context)];
+    return [service("cri-docker", argv, { runsOnHost: true })];
+  };
+
   const runtimes = {
     process: () => [],
     containerd: () => [
       service("containerd", ["containerd", "--config", containerdPaths(NODE_PATHS).config]),
     ],
-    docker: () => [
-      service(
-        "cri-docker",
-        [...nodeCommand(install, "container-runtime"), ...dockerArgs(context)],
-        {
-          runsOnHost: true,
-        },
-      ),
-    ],
+    docker: spec.dockerInNodes ? ownEngine : hostEngineAdapter,
   };
 
   return [
@@ -114,12 +118,10 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
 }
 
 /** Returns the socket of the runtime that runs pods without a RuntimeClass. */
-export const getPodRuntimeSocket = ({ runtime }: ClusterSpec, paths: NodeLayout): string =>
-  ({
-    process: paths.criSocket,
-    containerd: containerdPaths(paths).socket,
-    docker: join(paths.run, "cri-docker.sock"),
-  })[runtime];
+export function getPodRuntimeSocket(spec: ClusterSpec, paths: NodeLayout): string {
+  if (spec.runtime === "containerd") return containerdPaths(paths).socket;
+  return usesHostDocker(spec) ? join(paths.run, "cri-docker.sock") : paths.criSocket;
+}
 
 /**
  * The thresholds of image garbage collection. Unused images are only removed when the disk is 95 %
@@ -147,14 +149,21 @@ function runtimeArgs(context: NodeContext): string[] {
     ...(spec.deniesHostAccess
       ? [`--host-access-policy=${join(FLOTILLA_PATHS.nodeTools, HOST_ACCESS_POLICY)}`]
       : []),
+    ...(spec.dockerInNodes
+      ? [
+          "--handlers=docker,process",
+          `--docker-endpoint=unix://${DOCKER_PATHS.socket}`,
+          "--docker-in-node",
+        ]
+      : []),
   ];
 }
 
 /**
- * Returns the arguments of the CRI adapter for Docker. Docker's adapter runs on the host, as its
- * daemon does, and translates the node's paths.
+ * Returns the arguments of the CRI adapter for the host's Docker engine. It runs on the host, as
+ * that engine does, and translates the node's paths.
  */
-function dockerArgs(context: NodeContext): string[] {
+function hostDockerArgs(context: NodeContext): string[] {
   const { spec, node, layout } = context;
   const paths = layout.node(node.name);
   const { base, mounts } = describeRoot(context);
@@ -205,13 +214,14 @@ const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
 
 /**
  * Returns the kubelet's flags for its container runtimes. Docker and containerd can't run processes
- * in the node's own file system, which the cluster's components require, so those use a second
- * runtime.
+ * in the node's own file system, which the cluster's components require, so those use the process
+ * runtime, which may have another socket.
  */
 function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
+  const socket = getPodRuntimeSocket(spec, NODE_PATHS);
   return [
-    `--container-runtime-endpoint=unix://${getPodRuntimeSocket(spec, NODE_PATHS)}`,
-    ...(spec.runtime === "process"
+    `--container-runtime-endpoint=unix://${socket}`,
+    ...(socket === NODE_PATHS.criSocket
       ? []
       : [`--runtime-handler-endpoints=process=unix://${NODE_PATHS.criSocket}`]),
     ...(spec.runtime === "containerd" ? [`--cgroup-root=/${podsCgroup(layout, node)}`] : []),
@@ -292,11 +302,11 @@ function kubeletSettings(context: NodeContext, role: Role): string[] {
     ...identitySettings(context),
     ...(spec.deniesHostAccess ? [`--confine-volumes-to=${paths.volumes}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
-    // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token
-    // volume would then be empty.
-    `--secrets-in-memory=${spec.runtime !== "docker"}`,
+    // The host's Docker daemon may not see the kubelet's mounts. Every pod's token volume would
+    // then be empty.
+    `--secrets-in-memory=${!usesHostDocker(spec)}`,
     // A cluster only has node disks if the Docker daemon sees its mounts.
-    ...(spec.runtime !== "docker" || context.status.nodeStorage?.kind === "disk"
+    ...(!usesHostDocker(spec) || context.status.nodeStorage?.kind === "disk"
       ? [`--faultfs=${join(NODE_INSTALL.dist, "faultfs.mjs")}`]
       : []),
     `--parallel-starts-dir=${FLOTILLA_PATHS.starts}`,

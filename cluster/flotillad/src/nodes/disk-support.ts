@@ -1,7 +1,13 @@
 import { mkdirSync, readFileSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
-import type { ClusterRecord, ClusterSpec, ClusterStatus, Layout } from "@flotilla/cluster-spec";
+import {
+  type ClusterRecord,
+  type ClusterSpec,
+  type ClusterStatus,
+  type Layout,
+  usesHostDocker,
+} from "@flotilla/cluster-spec";
 import { LoopRange } from "@flotilla/linux/loop-range.ts";
 import { CommandError } from "@flotilla/process/command.ts";
 import { readNamespaceId } from "@flotilla/process/proc.ts";
@@ -75,7 +81,7 @@ function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
   if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES) {
     return `${dirname(layout.state)} had less than ${MIN_FREE_BYTES / GIB} GiB free`;
   }
-  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) {
+  if (usesHostDocker(spec) && !dockerSeesMounts(spec.dockerEndpoint)) {
     return "the Docker daemon doesn't see this host's mounts";
   }
   return undefined;

@@ -15,9 +15,9 @@ export {
   getMirrorAddress,
   PAUSE,
 } from "./containerd.ts";
-export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
 export { chooseNodeStorage, freeSpaceBytes, powerFailureLimit } from "./disk-support.ts";
+export { DOCKER_PATHS } from "./docker-engine.ts";
 export { cordon, drain, removeNode, requireDrainable } from "./drain.ts";
 export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";

@@ -1,6 +1,13 @@
 import { join } from "node:path";
 import { quantityValue } from "@flotilla/api";
-import { componentEnv, getResources, nodeCommand, nodeDirs, STAGING } from "@flotilla/cluster-spec";
+import {
+  componentEnv,
+  getResources,
+  nodeCommand,
+  nodeDirs,
+  STAGING,
+  usesHostDocker,
+} from "@flotilla/cluster-spec";
 import type { NodeConfig } from "@flotilla/rpc/node";
 import {
   getPodRuntimeSocket,
@@ -38,13 +45,16 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     services: nodeServices(context),
     cgroup: cgroupConfig(layout, spec, node),
     disk: context.status.nodeStorage?.kind === "disk" ? disk() : undefined,
-    docker:
-      spec.runtime === "docker"
-        ? {
-            endpoint: spec.dockerEndpoint,
-            labels: nodeContainerLabels(context),
-            criSocket: getPodRuntimeSocket(spec, paths),
-          }
+    docker: usesHostDocker(spec)
+      ? {
+          endpoint: spec.dockerEndpoint,
+          labels: nodeContainerLabels(context),
+          criSocket: getPodRuntimeSocket(spec, paths),
+        }
+      : undefined,
+    registry:
+      spec.dockerInNodes && spec.registryPort
+        ? { port: spec.registryPort, socket: layout.registrySocket }
         : undefined,
     rootFileSystem: describeRoot(context),
     shell: shellEnvironment(context),

@@ -8,6 +8,7 @@ import {
   NODE_INSTALL,
   type NodeSpec,
   nodeDirs,
+  usesHostDocker,
 } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import { IMAGE_USES } from "@flotilla/cri/images.ts";
@@ -26,6 +27,7 @@ import type { RegistryAccess } from "../config/index.ts";
 import type { Permit } from "../gate/index.ts";
 import { kubeletFiles, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { ensureMirrorToken, writeContainerdFiles } from "./containerd.ts";
+import { writeDockerCertificates } from "./docker-engine.ts";
 import type { Driver } from "./driver.ts";
 import { writeKubeadmFiles } from "./kubeadm.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
@@ -128,6 +130,7 @@ export class NodeProvisioner {
       formatAdminKubeconfig({ spec, node, cas: this.cas(), env: this.env() }),
     );
     writeKubeadmFiles(context);
+    if (spec.dockerInNodes) writeDockerCertificates(context);
   }
 
   create(name: string): NodeHandle {
@@ -157,9 +160,9 @@ export class NodeProvisioner {
     }
   }
 
-  /** Removes the Docker containers of a node's pods. */
+  /** Removes the containers of a node's pods from the host's Docker engine. */
   async removeContainers(name: string): Promise<void> {
-    if (this.cluster.spec.runtime === "docker") {
+    if (usesHostDocker(this.cluster.spec)) {
       await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
     }
   }

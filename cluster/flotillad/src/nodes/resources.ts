@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { quantityMilliValue, quantityValue } from "@flotilla/api";
 import {
@@ -13,6 +12,7 @@ import {
   RESOURCE_NAMES,
   type ResourceName,
   SpecError,
+  usesHostDocker,
 } from "@flotilla/cluster-spec";
 import type { CgroupConfig } from "@flotilla/rpc/node";
 import {
@@ -68,10 +68,7 @@ export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec):
  * Returns why Docker's containers can't be placed in their node's cgroup, or undefined if they can.
  */
 export function dockerCgroupProblem(driver: string): string | undefined {
-  if (driver !== "cgroupfs") return `Docker's cgroup driver is ${driver}`;
-  return readFileSync("/proc/1/cgroup", "utf8").includes(":/..")
-    ? "this container sees other cgroups than Docker"
-    : undefined;
+  return driver === "cgroupfs" ? undefined : `Docker's cgroup driver is ${driver}`;
 }
 
 /**
@@ -138,7 +135,7 @@ function enforcementProblem(
 ): string | undefined {
   const unenforceable = (reason: string | undefined) =>
     reason && `can't be enforced, because ${reason}`;
-  const withDocker = spec.runtime === "docker" && dockerObstacle(status, name);
+  const withDocker = usesHostDocker(spec) && dockerObstacle(status, name);
   if (withDocker) return unenforceable(`${withDocker}. Use --runtime process`);
   if (name === "disk") {
     return status.nodeStorage?.kind === "disk"

@@ -2,12 +2,13 @@
 
 import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { FLOTILLA_PATHS, NODE_INSTALL } from "@flotilla/cluster-spec";
+import { FLOTILLA_PATHS, NODE_INSTALL, usesHostDocker } from "@flotilla/cluster-spec";
 import { getCommandsDir } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { BaseDirectory, NodeMount, RootFileSystem } from "@flotilla/rpc/node";
 import { CNI_BIN, listCniLayers } from "./cni-plugins.ts";
 import type { NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
+import { DOCKER_PATHS } from "./docker-engine.ts";
 
 /**
  * The host's directories on which each node's root file system is based. The host's programs are
@@ -43,6 +44,7 @@ const CONTAINERD_PROGRAMS = ["containerd", "containerd-shim-runc-v2", "ctr", "ru
 
 /** The entrypoint of Flotilla's image, which is also the health check of a node's container. */
 const ENTRYPOINT = `${FLOTILLA_PATHS.installation}/start.sh`;
+const EXAMPLES = `${FLOTILLA_PATHS.installation}/examples`;
 
 /** Paths of a node that only exist for its mounts, and that its agent creates at each boot. */
 export const MOUNT_POINTS = [
@@ -72,7 +74,7 @@ export function readBaseLinks(): Record<string, string> {
 
 /** Describes a node's root file system. */
 export function describeRoot(context: NodeContext): RootFileSystem {
-  const { layout, node } = context;
+  const { spec, layout, node } = context;
   const links = readBaseLinks();
   const directories = BASE_DIRECTORIES.filter((path) => !(path in links) && existsSync(path));
   const base: BaseDirectory[] = directories.map((path) => ({
@@ -94,6 +96,7 @@ export function describeRoot(context: NodeContext): RootFileSystem {
     ],
     links: { ...links, ...LINKS },
     volatileDirectories: [FLOTILLA_PATHS.run, FLOTILLA_PATHS.installation],
+    temporaryDirectories: spec.dockerInNodes ? [DOCKER_PATHS.state] : [],
     writableCgroup: layout.cgroup,
     toolsSocket: getToolsSocket(layout.nodeTools(node.name)),
   };
@@ -145,12 +148,14 @@ function getInstallation({ spec, status, install, driver }: NodeContext): NodeMo
     if (path) programs.push(mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name)));
   }
   // The logs of Docker's containers are symlinks into this directory.
-  const dockerLogs = spec.runtime === "docker" ? [`${status.dockerRootDir}/containers`] : [];
+  const dockerLogs = usesHostDocker(spec) ? [`${status.dockerRootDir}/containers`] : [];
 
   return [
     mountReadOnly(install.node, NODE_INSTALL.node),
     mountReadOnly(install.dist, NODE_INSTALL.dist),
-    ...(driver.capabilities.managesNodes ? [] : [mountReadOnly(ENTRYPOINT)]),
+    ...(driver.capabilities.managesNodes
+      ? []
+      : [mountReadOnly(ENTRYPOINT), mountReadOnly(EXAMPLES)]),
     ...programs,
     ...dockerLogs.filter(existsSync).map((path) => mountReadOnly(path)),
   ];

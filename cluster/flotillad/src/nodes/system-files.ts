@@ -6,6 +6,7 @@ import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { CNI_BIN } from "./cni-plugins.ts";
 import { getPodRuntimeSocket, HOST_ACCESS_POLICY, type NodeContext } from "./components.ts";
+import { formatDockerFiles } from "./docker-engine.ts";
 import { formatKubeletDropIn } from "./kubeadm.ts";
 import { KUBELET_UNIT_FILES } from "./kubelet-config.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
@@ -27,6 +28,9 @@ export const DEFAULT_FILES: Record<string, string> = {
   "/etc/passwd": "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n",
   "/etc/group": "root:x:0:\ntty:x:5:\nnogroup:x:65534:\n",
   "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
+  // A node's only user is root, but tutorials put sudo before their commands.
+  "/etc/sudoers": "Defaults !secure_path\nroot ALL=(ALL:ALL) ALL\n",
+  "/etc/pam.d/sudo": "account required pam_permit.so\nsession required pam_permit.so\n",
 };
 
 /** Writes the files that a node's operating system would provide. Those that exist are kept. */
@@ -38,6 +42,7 @@ export function writeSystemFiles(context: NodeContext, random: Random): void {
 
   const files = {
     ...DEFAULT_FILES,
+    ...(spec.dockerInNodes && formatDockerFiles(context)),
     ...(dropIn && { [DROP_IN]: dropIn }),
     "/etc/crictl.yaml": `runtime-endpoint: unix://${socket}\n`,
     "/etc/hostname": `${node.name}\n`,

@@ -43,7 +43,7 @@ export class LocalRegistry {
     this.layout = layout;
     this.deps = deps;
     this.configFile = join(layout.registry, "config.yml");
-    this.socket = join(layout.run, "images.sock");
+    this.socket = layout.registrySocket;
     this.process = new Supervised(
       {
         component: "registry",

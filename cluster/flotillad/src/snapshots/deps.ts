@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import type { Install, Layout } from "@flotilla/cluster-spec";
+import { type Install, type Layout, usesHostDocker } from "@flotilla/cluster-spec";
 import type { Channel } from "@flotilla/rpc";
 import type { Docker } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
@@ -29,5 +29,5 @@ export const imageDeps = (
 ): ImageDeps => ({
   clock,
   layout,
-  docker: spec.runtime === "docker" ? connectDocker(spec.dockerEndpoint) : undefined,
+  docker: usesHostDocker(spec) ? connectDocker(spec.dockerEndpoint) : undefined,
 });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { isWithin, siBytes } from "@flotilla/base";
-import { getDistribution, getHollowCount } from "@flotilla/cluster-spec";
+import { getDistribution, getHollowCount, usesHostDocker } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
@@ -39,7 +39,7 @@ export async function exportSnapshot(
   const { createdMs, spec, chaos, images } = store.get(name);
   const paths = store.paths(name);
 
-  if (spec.runtime === "docker") {
+  if (usesHostDocker(spec)) {
     throw new UsageError(
       "Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process",
     );

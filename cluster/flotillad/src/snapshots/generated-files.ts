@@ -14,6 +14,7 @@ const SYSTEM_FILES = [
   "etc/resolv.conf",
   "etc/crictl.yaml",
   "etc/containerd/config.toml",
+  "etc/docker/daemon.json",
   "etc/cni/net.d/10-flotilla.conflist",
 ];
 

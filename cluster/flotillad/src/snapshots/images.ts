@@ -16,7 +16,7 @@ import type { SnapshotImages, SnapshotPaths } from "./store.ts";
 export interface ImageDeps {
   clock: Clock;
   layout: Layout;
-  /** The Docker client. Undefined unless Docker runs the cluster's pods. */
+  /** The Docker client. Undefined unless the host's Docker engine runs the cluster's pods. */
   docker: Pick<Docker, "imageId"> | undefined;
 }
 

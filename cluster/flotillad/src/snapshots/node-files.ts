@@ -4,15 +4,17 @@ import { readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { isWithin, unlessErrorCode } from "@flotilla/base";
-import { getRole, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getRole, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { FileSelection } from "@flotilla/rpc/node";
 import { parseDocument } from "yaml";
-import { MOUNT_POINTS, type NodeContext, readBaseLinks } from "../nodes/index.ts";
+import { DOCKER_PATHS, MOUNT_POINTS, type NodeContext, readBaseLinks } from "../nodes/index.ts";
 import { EMPTY_DIR_VOLUMES } from "./archive/format.ts";
 
 /** Returns the paths on a node that are neither saved nor replaced. */
-const untouched = (): string[] => [
+const untouched = ({ dockerInNodes }: ClusterSpec): string[] => [
+  // The images of pods are saved from the cluster's image store.
+  ...(dockerInNodes ? [DOCKER_PATHS.data.slice(1)] : []),
   "run",
   "var/log",
   "lost+found",
@@ -29,7 +31,7 @@ const CONTAINER_STATE = [
 ];
 
 export function savedFiles({ spec, status, node, layout }: NodeContext): FileSelection {
-  const exclude = [...untouched(), ...CONTAINER_STATE];
+  const exclude = [...untouched(spec), ...CONTAINER_STATE];
   // The snapshot has etcd's keys instead. Users keep their backups next to this directory.
   if (getRole({ spec, status }, node) === "control-plane") {
     exclude.push(`${etcdDataDirectory(layout.node(node.name).root)}/member`);
@@ -41,8 +43,8 @@ export function savedFiles({ spec, status, node, layout }: NodeContext): FileSel
  * Returns the files that a restore replaces, which include the containers' logs. Restart counts
  * revert, so new containers would append to the logs of old ones.
  */
-export const replacedFiles = (): FileSelection => ({
-  exclude: untouched(),
+export const replacedFiles = (spec: ClusterSpec): FileSelection => ({
+  exclude: untouched(spec),
   include: ["var/log/pods", "var/log/containers"],
 });
 

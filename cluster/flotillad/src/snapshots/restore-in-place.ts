@@ -36,7 +36,7 @@ import { requireSpace } from "./space.ts";
 import { volumeImages } from "./volumes.ts";
 
 const MANAGER = "kube-controller-manager";
-const NOT_FROZEN = ["etcd", "container-runtime", "cri-docker"];
+const NOT_FROZEN = ["etcd", "container-runtime", "cri-docker", "docker", "containerd"];
 /**
  * How often the restored keys are written at most. A request that an API server has sent just
  * before it was frozen may still reach etcd.

@@ -404,6 +404,7 @@ function replaceFiles(
   { onlyDelete }: { onlyDelete: boolean },
   permit: Permit,
 ): Promise<void> {
-  const request = { files: replacedFiles(), onlyDelete };
-  return onAllNodes(nodes, NEVER, (node) => node.replaceFiles(request, permit));
+  return onAllNodes(nodes, NEVER, (node) =>
+    node.replaceFiles({ files: replacedFiles(node.context.spec), onlyDelete }, permit),
+  );
 }

@@ -15,11 +15,9 @@ import {
   makeNodeDirectory,
   NodeDisk,
   nodeProcesses,
-  removeContainers,
   type Supervised,
   setCgroupWeight,
   terminateProcess,
-  unmountAll,
   VolumeDisks,
 } from "@flotilla/supervisor";
 import { forgetConnections } from "./connections.ts";
@@ -153,18 +151,6 @@ export class Power {
     const before = this.switchedOff;
     await powerOff();
     if (this.switchedOff === before) await this.powerOn();
-  }
-
-  /**
-   * Shuts down because the node's container stops. It may be removed next, and what the node has
-   * created outside of it would be leaked.
-   */
-  async shutDownForGood(): Promise<void> {
-    const { docker, deps, node } = this;
-    await this.perform(Action.SHUT_DOWN);
-    if (!docker || !node.config.docker) return;
-    await removeContainers({ ...deps, docker }, node.config.docker.labels);
-    await unmountAll(node.paths.root, deps.log);
   }
 
   /**
@@ -398,8 +384,8 @@ export class Power {
   }
 
   /**
-   * Returns the node's services and all its other processes, except for those in Docker's
-   * containers.
+   * Returns the node's services and all its other processes, except for those in containers of the
+   * host's Docker engine.
    */
   allProcesses(): ProcessId[] {
     return distinct([
@@ -424,7 +410,7 @@ export class Power {
   }
 }
 
-/** Finds a node's processes without reading its disk. Docker's containers are left to Docker. */
+/** Finds a node's processes without reading its disk. It omits the host's Docker containers. */
 function findProcesses({ config, paths, sandbox, pids }: PoweredNode): ProcessId[] {
   // Services and shells have their own sessions. The agent's has its helpers, and in a container
   // also PID 1.

@@ -25,6 +25,12 @@ const TERMINALS: DeviceRule[] = [
   { type: "c", major: 136 },
 ];
 
+/**
+ * The rule that allows /dev/console. Docker gives it to every container, and with cgroup v1, a
+ * container only starts if its parent cgroup has all of its devices.
+ */
+const CONSOLE: DeviceRule = { type: "c", major: 5, minors: [1, 1] };
+
 /** Owns a node's range of loop devices, and the device rules of its cgroup. */
 export class NodeDevices {
   /** The node's loop devices. Undefined before `claim`, and where loop devices can't be used. */
@@ -84,7 +90,11 @@ export class NodeDevices {
         ? existsSync(join(V1_HIERARCHY, "release_agent"))
         : !existsSync(join(CGROUPS, "cgroup.events"));
       if (isHostRoot) throw new Error("the container has no cgroup namespace of its own");
-      restrictDevices(isV1 ? V1_HIERARCHY : CGROUPS, this.rules());
+      if (isV1) {
+        restrictDevices(V1_HIERARCHY, [...this.rules(), CONSOLE]);
+      } else {
+        restrictDevices(CGROUPS, this.rules());
+      }
     });
   }
 

@@ -265,8 +265,9 @@ function createSkeleton({ links }: RootFileSystem): void {
   }
 }
 
-function mountConfigured({ volatileDirectories }: RootFileSystem, trees: readonly Tree[]): void {
-  for (const directory of volatileDirectories) {
+function mountConfigured(config: RootFileSystem, trees: readonly Tree[]): void {
+  const { volatileDirectories, temporaryDirectories } = config;
+  for (const directory of [...volatileDirectories, ...temporaryDirectories]) {
     mkdirSync(directory, { recursive: true });
     mount("tmpfs", directory, "tmpfs", MS.NOSUID | MS.NODEV, "mode=755");
   }

@@ -37,6 +37,7 @@ export interface NodeToolDeps {
 const DESCRIPTIONS: Record<string, string> = {
   kubelet: "kubelet: The Kubernetes Node Agent",
   containerd: "containerd container runtime",
+  docker: "Docker Application Container Engine",
   "cri-docker": "CRI interface for the host's Docker engine",
   "container-runtime": "Flotilla's container runtime",
 };

@@ -1,8 +1,14 @@
-import { readFileSync } from "node:fs";
+import { retry } from "@flotilla/base";
 import { type Backend, criErrors } from "@flotilla/cri";
 import { ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
 import { dialPod } from "../dial.ts";
-import { connectDocker, getHttpStatus, negotiate, undefinedIfNotFound } from "./api.ts";
+import {
+  connectDocker,
+  getHttpStatus,
+  ignoreStatuses,
+  negotiate,
+  undefinedIfNotFound,
+} from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
 import type { DockerConfig, DockerContext, DockerDeps } from "./context.ts";
@@ -10,9 +16,10 @@ import { podsCgroup } from "./host-config.ts";
 import { createImages, type Images } from "./images.ts";
 import { readKernelLog } from "./kernel-log.ts";
 import { type ContainerData, getCriData } from "./labels.ts";
-import { ensurePauseImage } from "./pause-image.ts";
+import { NodeImages } from "./node-images.ts";
+import { createPauseImage } from "./pause-image.ts";
 import { createPodCgroups, type PodCgroups } from "./pod-cgroups.ts";
-import { readPrivileges } from "./privileged.ts";
+import { readOwnPrivileges, readPrivileges } from "./privileged.ts";
 import { createSandboxFiles } from "./sandbox-files.ts";
 import { Sandboxes } from "./sandboxes.ts";
 import { layerSize, listStats, readStats } from "./stats.ts";
@@ -34,7 +41,11 @@ export async function createDockerBackend(
 ): Promise<Backend> {
   const context = await connect(deps, config);
   const files = createSandboxFiles(config.rootDir);
-  const images = createImages(context);
+  if (config.dockerInNode && !files.exist()) {
+    await removeForgottenContainers(context);
+    files.createDirectory();
+  }
+  const images = config.dockerInNode ? new NodeImages(context) : createImages(context);
   const podCgroups = createPodCgroups(context.podsCgroup);
   const containers = new Containers(context, files, images, podCgroups);
   const backend = {
@@ -55,20 +66,27 @@ export async function createDockerBackend(
   };
 }
 
+/** How to wait for a daemon that starts at the same time as this process. */
+const DAEMON_START = { timeoutMs: 60_000, intervalMs: 100 };
+
 /**
- * Queries the daemon's info and ensures the pause image.
+ * Queries the daemon's info.
  * @throws CriError if the daemon is unreachable
  */
 async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerContext> {
-  const docker = await connectDocker(config.dockerEndpoint);
+  const attempt = () => connectDocker(config.dockerEndpoint);
+  const docker = await (config.dockerInNode ? retry(deps.clock, DAEMON_START, attempt) : attempt());
   const info = await docker.info().catch((error: Error) => {
     throw criErrors.failed("cannot connect to the Docker daemon", error.message);
   });
 
-  const pauseImageId = ensurePauseImage(docker, config.pauseImage);
-  pauseImageId.catch((error) =>
-    deps.log.error("could not build the pause image", { image: config.pauseImage, error }),
-  );
+  const getPauseImageId = createPauseImage(docker, config.pauseImage);
+  // A node's own daemon only needs the image for its first pod, and many nodes never get one.
+  if (!config.dockerInNode) {
+    getPauseImageId().catch((error) =>
+      deps.log.error("could not build the pause image", { image: config.pauseImage, error }),
+    );
+  }
 
   // The last label distinguishes the containers of several runtimes that were started without
   // --labels.
@@ -80,17 +98,27 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     labels,
     dockerRootDir: info.DockerRootDir,
     version: info.ServerVersion,
-    podsCgroup: podsCgroup(
-      info.CgroupDriver,
-      config.cgroupParent,
-      readFileSync("/proc/1/cgroup", "utf8"),
-    ),
+    podsCgroup: podsCgroup(info.CgroupDriver, config.cgroupParent),
     enforcesLimits: info.MemoryLimit && info.CpuCfsQuota,
-    privileges: readPrivileges(),
-    pauseImageId,
+    privileges: config.dockerInNode ? readOwnPrivileges() : readPrivileges(),
+    getPauseImageId,
     lists: new ContainerLists(docker, deps.clock, labels),
     readKernelLog,
   };
+}
+
+/**
+ * Removes the containers of all pods. A restore of a snapshot deletes this runtime's files while
+ * the node is off, and the containers would tell the kubelet about the state that was discarded.
+ */
+async function removeForgottenContainers({ docker, labels }: DockerContext): Promise<void> {
+  const label = Object.entries(labels).map((pair) => pair.join("="));
+  const containers = await docker.listContainers({ all: true, filters: { label } });
+  await Promise.all(
+    containers.map(({ Id }) =>
+      ignoreStatuses(docker.getContainer(Id).remove({ force: true, v: true }), [404, 409]),
+    ),
+  );
 }
 
 /** Returns the runtime handler's name, features, version and conditions. */

@@ -92,8 +92,9 @@ export class Containers {
     if (!config.metadata || !sandbox.metadata) throw criErrors.missing("config.metadata");
 
     const requested = config.image?.image ?? "";
-    const imageId = await this.images.findId(requested);
-    if (!imageId) throw criErrors.imageNotFound(requested);
+    const { namespace } = sandbox.metadata;
+    const image = await this.images.prepare(requested, namespace);
+    if (!image) throw criErrors.imageNotFound(requested);
 
     const data = buildContainerData(
       { ...config, metadata: config.metadata },
@@ -112,15 +113,16 @@ export class Containers {
     );
 
     const onHost = toHostConfig(this.context.node, config);
-    const created = await this.volumes.make(onHost.mounts, (mounts, volumeImages) => {
+    const created = await this.volumes.make(onHost.mounts, namespace, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, {
         ...data,
+        ...(image.imageRef && { imageRef: image.imageRef }),
         ...(volumeImages.length > 0 ? { volumeImages } : {}),
       });
       const request = containerRequest(
         { ...onHost, mounts },
         sandboxId,
-        imageId,
+        image.id,
         labels,
         binds,
         cgroup,
@@ -129,6 +131,8 @@ export class Containers {
     });
 
     this.linkLog(created.id, data.logPath);
+    this.context.lists.changed("container", created.id);
+    await this.reportUsedImages();
     return created.id;
   }
 
@@ -222,6 +226,20 @@ export class Containers {
     );
     if (logPath) rmSync(this.locateLog(logPath), { force: true });
     if (volumeImages) await this.volumes.collect(() => this.mountedImages());
+    this.context.lists.changed("container", id);
+    await this.reportUsedImages();
+  }
+
+  /** Tells the images which of them pods use. A failure is only logged, and the next call retries. */
+  private async reportUsedImages(): Promise<void> {
+    if (!this.images.setUsed) return;
+    try {
+      const containers = await this.context.lists.get("container");
+      const mounted = await this.mountedImages();
+      await this.images.setUsed(new Set([...containers.map(({ ImageID }) => ImageID), ...mounted]));
+    } catch (error) {
+      this.context.log.warn("could not record which images are in use", { error });
+    }
   }
 
   private async mountedImages(): Promise<Set<string>> {
@@ -339,7 +357,7 @@ function fromList(c: ContainerInfo): Container {
       userSpecifiedImage: data.image,
       runtimeHandler: "docker",
     },
-    imageRef: c.ImageID,
+    imageRef: data.imageRef ?? c.ImageID,
     state: criState(c.State),
     createdAt: nanos(data.createdMs),
     labels: data.labels,
@@ -385,7 +403,7 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean, node: NodeOnHost)
       userSpecifiedImage: data.image,
       runtimeHandler: "docker",
     },
-    imageRef: c.Image,
+    imageRef: data.imageRef ?? c.Image,
     reason: failed ? "ContainerCannotRun" : exited ? exitReason(c.State.ExitCode, oomKilled) : "",
     message: c.State.Error,
     labels: data.labels,

@@ -2,6 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { PodNetwork } from "@flotilla/cri";
 import type Docker from "dockerode";
 import type { HostConfig } from "dockerode";
+import type { PullSettings } from "../image-source.ts";
 import type { ContainerLists } from "./container-lists.ts";
 import type { NodeOnHost } from "./node-paths.ts";
 
@@ -19,11 +20,11 @@ export interface DockerConfig {
   labels: Record<string, string>;
   pauseImage: string;
   dockerEndpoint: string;
-  /**
-   * The settings for image pulls. `dockerConfigFile` is the file in which `docker login` keeps its
-   * credentials.
-   */
-  pulls: { dockerConfigFile: string };
+  /** Whether the daemon belongs to this node, and isn't the user's. */
+  dockerInNode: boolean;
+  /** The directory of manually registered images. */
+  imageDir: string;
+  pulls: PullSettings;
   /** The parent cgroup of the process handler's containers. */
   cgroupParent: string;
 }
@@ -41,7 +42,8 @@ export interface DockerContext extends DockerDeps, DockerConfig {
   enforcesLimits: boolean;
   /** What privileged containers get, if the daemon can't give them everything. */
   privileges: HostConfig | undefined;
-  pauseImageId: Promise<string>;
+  /** Returns the ID of the pause image, which it builds if necessary. */
+  getPauseImageId(): Promise<string>;
   lists: ContainerLists;
   readKernelLog(): string[];
 }

@@ -17,16 +17,10 @@ import { dropIneffectivePropagation } from "./propagation.ts";
 /**
  * Returns the cgroup for this cluster's pods, nested in the cluster's cgroup. By default, Docker
  * puts all containers into one group with the weight of a single process, so pods without a CPU
- * request would starve on a busy host. With the systemd cgroup driver, it is a slice. Returns
- * undefined if this process is in a container and sees different cgroups than Docker.
- * @param initCgroups the contents of /proc/1/cgroup, as this process sees it
+ * request would starve on a busy host. With the systemd cgroup driver, it is a slice.
  */
-export function podsCgroup(
-  driver: string,
-  parent: string,
-  initCgroups: string,
-): string | undefined {
-  if (parent === "" || initCgroups.includes(":/..")) return undefined;
+export function podsCgroup(driver: string, parent: string): string | undefined {
+  if (parent === "") return undefined;
   if (driver === "systemd") return getSliceName(parent);
   return driver === "cgroupfs" ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
 }

@@ -52,6 +52,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      */
     async make<T>(
       mounts: readonly Mount[],
+      namespace: string,
       make: (mounts: Mount[], images: string[]) => Promise<T>,
     ): Promise<T> {
       if (!mounts.some(({ image }) => image)) return make([...mounts], []);
@@ -63,7 +64,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
             resolved.push(mount);
             continue;
           }
-          const id = await images.findId(mount.image.image);
+          const id = (await images.prepare(mount.image.image, namespace))?.id;
           if (!id) throw criErrors.imageNotFound(mount.image.image);
           const directory = await copyOut(id);
           const hostPath = locate([directory], resolveIn([directory], mount.imageSubPath));

@@ -11,7 +11,32 @@ import type { DockerContext } from "./context.ts";
 const NAME_TTL_MS = 2000;
 const MAX_NAMES = 1000;
 
-export function createImages(context: DockerContext) {
+/** An image from which the daemon can create a container. */
+export interface PreparedImage {
+  /** The daemon's ID of the image. */
+  id: string;
+  /** How the container's status names the image, if not by `id`. */
+  imageRef?: string;
+}
+
+/** The images of the Docker handler. All methods reject with a CriError. */
+export interface Images {
+  /**
+   * Finds an image by its name or ID, for a pod in this namespace. Resolves to undefined if the
+   * node doesn't have it.
+   */
+  prepare(name: string, namespace: string): Promise<PreparedImage | undefined>;
+  /** Is called with the daemon's IDs of all images that pods use, when those may have changed. */
+  setUsed?(ids: ReadonlySet<string>): Promise<void>;
+  status(name: string): Promise<Image | undefined>;
+  list(name: string): Promise<Image[]>;
+  pull(name: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string>;
+  remove(name: string): Promise<void>;
+  fsInfo(): Promise<FilesystemUsage[]>;
+}
+
+/** Returns the daemon's own images, which it pulls from registries itself. */
+export function createImages(context: DockerContext): Images {
   const { docker } = context;
   const ids = new Map<string, { id: string; untilMs: number }>();
 
@@ -33,11 +58,11 @@ export function createImages(context: DockerContext) {
   };
 
   return {
-    /** Returns the id of an image by its name or id, or undefined if the daemon doesn't have it. */
-    async findId(name: string): Promise<string | undefined> {
+    async prepare(name) {
       const known = ids.get(name);
-      if (known && known.untilMs > context.clock.monotonic()) return known.id;
-      return (await inspect(name))?.Id;
+      const isFresh = known && known.untilMs > context.clock.monotonic();
+      const id = isFresh ? known.id : (await inspect(name))?.Id;
+      return id === undefined ? undefined : { id };
     },
 
     async status(name: string): Promise<Image | undefined> {
@@ -109,8 +134,6 @@ export function createImages(context: DockerContext) {
     },
   };
 }
-
-export type Images = ReturnType<typeof createImages>;
 
 function toDockerAuth(auth: AuthConfig | Credentials | undefined) {
   if (!auth) return undefined;

@@ -27,6 +27,8 @@ export interface ContainerData {
   annotations: Record<string, string>;
   createdMs: number;
   image: string;
+  /** How the status names the image, if not by Docker's ID. */
+  imageRef?: string;
   logPath: string;
   tty: boolean;
   stdin: boolean;

@@ -19,10 +19,21 @@ export const pauseInNetwork = (file: string): string[] => [
 ];
 
 /**
- * Returns the id of the pause image. It is built if the daemon doesn't have it, since there may be
- * no registry to pull it from.
+ * Returns a function that resolves to the ID of the pause image. The image is built if the daemon
+ * doesn't have it, since there may be no registry to pull it from. Each call asks the daemon again,
+ * because `docker system prune` may have removed the image.
  */
-export async function ensurePauseImage(docker: Docker, name: string): Promise<string> {
+export function createPauseImage(docker: Docker, name: string): () => Promise<string> {
+  let pending: Promise<string> | undefined;
+  return () => {
+    pending ??= ensurePauseImage(docker, name).finally(() => {
+      pending = undefined;
+    });
+    return pending;
+  };
+}
+
+async function ensurePauseImage(docker: Docker, name: string): Promise<string> {
   try {
     return (await docker.getImage(name).inspect()).Id;
   } catch (error) {

@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { nodeDevices } from "../process/devices.ts";
 import { ALL } from "../process/spec/capabilities.ts";
 
 /** The number of capabilities that every version of Docker knows. They are the first ones. */
 const KNOWN_TO_DOCKER = 38;
+const V1_DEVICES = "/sys/fs/cgroup/devices/devices.list";
 
 /**
  * Returns the settings for privileged containers if the daemon itself lacks capabilities, as in
@@ -46,13 +48,35 @@ export function readPrivileges(pidFile = "/var/run/docker.pid"): HostConfig | un
   }
 }
 
-/** Replaces the setting "privileged" of a new container. */
+/** Returns `reducedPrivileges` for a daemon that has the same restrictions as this process. */
+export function readOwnPrivileges(): HostConfig | undefined {
+  const privileges = reducedPrivileges(readFileSync("/proc/self/status", "utf8"));
+  // With cgroup v1, a container doesn't start if it asks for a device that its parent lacks.
+  const allowed = unlessErrorCode(["ENOENT"], () => readFileSync(V1_DEVICES, "utf8"));
+  if (!privileges || allowed === undefined) return privileges;
+  return { ...privileges, DeviceCgroupRules: allowed.trim().split("\n") };
+}
+
+/** Omits the capabilities that the daemon lacks, as the process runtime does. */
+function limitCapabilities(requested: string[], available: string[]): string[] {
+  const names = requested.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+  return names.includes("ALL") ? available : names.filter((name) => available.includes(name));
+}
+
+/**
+ * Adapts the request for a new container to a daemon that lacks capabilities.
+ * @param privileges the result of `reducedPrivileges`
+ */
 export function withPrivileges(
   request: ContainerCreateOptions,
   privileges: HostConfig | undefined,
 ): ContainerCreateOptions {
   const { Privileged, Binds = [], Devices = [], ...rest } = request.HostConfig ?? {};
-  if (!Privileged || !privileges) return request;
+  if (!privileges) return request;
+  if (!Privileged) {
+    const CapAdd = limitCapabilities(rest.CapAdd ?? [], privileges.CapAdd);
+    return { ...request, HostConfig: { ...request.HostConfig, CapAdd } };
+  }
   const devices = [...Devices, ...(privileges.Devices ?? [])];
   return {
     ...request,

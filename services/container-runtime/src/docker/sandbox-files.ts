@@ -24,9 +24,14 @@ export interface NetworkState {
 
 export function createSandboxFiles(rootDir: string) {
   // The process handler has its own directories next to this one.
-  const directory = (id: string) => join(rootDir, "docker", id);
+  const root = join(rootDir, "docker");
+  const directory = (id: string) => join(root, id);
 
   return {
+    exist: (): boolean => existsSync(root),
+    createDirectory(): void {
+      mkdirSync(root, { recursive: true });
+    },
     saveNetwork(id: string, state: NetworkState): void {
       mkdirSync(directory(id), { recursive: true });
       replaceVolatileFile(join(directory(id), "network.json"), JSON.stringify(state));

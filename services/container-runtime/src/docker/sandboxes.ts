@@ -103,7 +103,7 @@ export class Sandboxes {
    */
   private async create(config: PodSandboxConfig, data: SandboxData): Promise<string> {
     const name = containerName("POD", data.metadata, data.metadata.attempt);
-    const request = pauseRequest(this.context, await this.context.pauseImageId, config, data);
+    const request = pauseRequest(this.context, await this.context.getPauseImageId(), config, data);
     const attempt = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     try {
       return (await attempt(name)).id;

@@ -19,6 +19,7 @@ import {
   type RuntimeCondition,
 } from "@flotilla/rpc/cri";
 import { dialPod } from "../dial.ts";
+import { ClusterImages, type PullSettings, toCriImage, toCriImages } from "../image-source.ts";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
 import {
@@ -33,7 +34,6 @@ import {
 import { clearCache, readNodeFacts } from "./crun.ts";
 import { execSession, execSync } from "./exec.ts";
 import { HostAccessGuard } from "./host-access.ts";
-import { ProcessImages, type PullSettings, toCriImage, toCriImages } from "./image-source.ts";
 import { Orphans } from "./orphans.ts";
 import { overlayCheck } from "./overlay-check.ts";
 import { createSandboxes } from "./sandboxes.ts";
@@ -108,7 +108,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
     ...deps,
     node: readNodeFacts(),
     rootDir: config.rootDir,
-    images: new ProcessImages(deps, config),
+    images: new ClusterImages(deps, config),
     hostAccess: config.hostAccessPolicy ? new HostAccessGuard(config.hostAccessPolicy) : undefined,
     cgroups: openCgroups(config.cgroupParent),
     events: new ContainerEvents(),
@@ -271,7 +271,7 @@ function streamCalls({ context, containers }: BackendDeps) {
   } satisfies Partial<Backend>;
 }
 
-function imageCalls(images: ProcessImages) {
+function imageCalls(images: ClusterImages) {
   return {
     listImages: async (image) => toCriImages(await images.list(image)),
     async imageStatus(image) {

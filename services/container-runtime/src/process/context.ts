@@ -3,8 +3,8 @@ import { type Clock, hasLength, type KeyedMutex, type Logger, type Random } from
 import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
+import type { ClusterImages } from "../image-source.ts";
 import type { HostAccessGuard } from "./host-access.ts";
-import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
 import type { NodeFacts } from "./spec/input.ts";
 import type { ContainerRecord, SandboxState, StateStore } from "./state.ts";
@@ -18,7 +18,7 @@ export interface ProcessContext {
   cgroups: Cgroups;
   events: ContainerEvents;
   orphans: Orphans;
-  images: ProcessImages;
+  images: ClusterImages;
   /** The guard that keeps pods from accessing the host. Undefined if pods may access the host. */
   hostAccess: HostAccessGuard | undefined;
   node: NodeFacts;

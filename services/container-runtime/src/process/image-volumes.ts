@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { criErrors, getRootfsLayers, type StoredImage } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import type { Mount } from "@flotilla/rpc/cri";
+import { requireNamespace } from "../image-source.ts";
 import type { ProcessContext } from "./context.ts";
 
 /** A read-only overlay mount at `at`. `lower` lists its layer directories, topmost first. */
@@ -36,11 +37,7 @@ export async function useImages(
     if (!image || !images.use(useId, image, containerStore.path(id))) {
       throw criErrors.imageNotFound(name);
     }
-    const { namespaces } = image;
-    if (namespaces && !namespaces.includes(namespace)) {
-      const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
-      throw criErrors.failed(`image "${name}"`, why);
-    }
+    requireNamespace(image, namespace);
     return getRootfsLayers(image);
   };
   use(id, rootImage.name, rootImage);

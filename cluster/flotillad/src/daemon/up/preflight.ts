@@ -11,6 +11,7 @@ import {
   type Layout,
   listAllRanges,
   mergeDocuments,
+  usesHostDocker,
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Docker } from "@flotilla/supervisor";
@@ -34,6 +35,8 @@ export interface PreflightDeps {
   isRoot: boolean;
   /** The address at which the API listens on the host. */
   bindAddress: string;
+  /** Whether the nodes are the containers of a Compose project, rather than namespaces. */
+  hasContainerNodes: boolean;
   connectDocker: (endpoint: string) => Docker;
 }
 
@@ -58,8 +61,9 @@ export async function planCluster(
   const { dockerEndpoint = "" } = requested;
   const document = mergeDocuments(requested);
   const requestedRuntime = document.runtime;
+  const mayUseDocker = (requestedRuntime ?? "docker") === "docker";
   const [docker, routes] = await Promise.all([
-    dockerFor(layout, requestedRuntime ?? "docker", dockerEndpoint, deps),
+    mayUseDocker && !deps.hasContainerNodes ? inspectHostDocker(dockerEndpoint, deps) : undefined,
     routedRanges(),
   ]);
 
@@ -72,6 +76,7 @@ export async function planCluster(
     ...(layout.isTemporary ? listAllRanges(DEFAULT_NETWORK) : []),
   ];
   const spec = buildSpec(document, { dockerEndpoint, takenCidrs });
+  if (mayUseDocker && deps.hasContainerNodes) spec.dockerInNodes = true;
 
   const dockerStatus: ClusterStatus = {};
   if (docker?.state === "running") {
@@ -92,10 +97,11 @@ export async function planCluster(
     isRunning: false,
     docker,
   });
+  const engineLocation = spec.dockerInNodes ? "an engine on each node" : `at ${dockerEndpoint}`;
   return {
     spec,
-    status: spec.runtime === "docker" ? dockerStatus : {},
-    runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${dockerEndpoint}`),
+    status: usesHostDocker(spec) ? dockerStatus : {},
+    runtimeNote: requestedRuntime ? "" : (noDocker ?? engineLocation),
     findings: diagnose(facts),
   };
 }
@@ -108,7 +114,9 @@ export async function checkCluster(
   deps: PreflightDeps,
   runningNodes: ClusterSpec["nodes"] = [],
 ): Promise<Finding[]> {
-  const docker = await dockerFor(layout, spec.runtime, spec.dockerEndpoint, deps);
+  const docker = usesHostDocker(spec)
+    ? await inspectHostDocker(spec.dockerEndpoint, deps)
+    : undefined;
   return diagnose(
     await inspectHost({
       ...deps,
@@ -140,17 +148,7 @@ export function reportProblems(findings: readonly Finding[], steps: Steps): void
   }
 }
 
-async function dockerFor(
-  layout: Layout,
-  runtime: string,
-  endpoint: string,
-  deps: PreflightDeps,
-): Promise<DockerFacts | undefined> {
-  if (runtime !== "docker") return undefined;
-  const local = {
-    kernel: release(),
-    mounts: readFileSync("/proc/self/mountinfo", "utf8"),
-    stateDir: layout.state,
-  };
+function inspectHostDocker(endpoint: string, deps: PreflightDeps): Promise<DockerFacts> {
+  const local = { kernel: release(), mounts: readFileSync("/proc/self/mountinfo", "utf8") };
   return inspectDocker(endpoint, deps.connectDocker(endpoint), local);
 }

@@ -4,6 +4,7 @@ import { shellQuote } from "@flotilla/base";
 import type { LabSpec } from "@flotilla/exercises/labs";
 import { type DirectoryImage, packDirectory } from "@flotilla/oci/pack-directory.ts";
 import { run } from "@flotilla/process/command.ts";
+import type { ClusterSummary } from "@flotilla/rpc/control";
 import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import { mustRun, type Scripts } from "../lab/scripts.ts";
@@ -32,29 +33,37 @@ export interface ImageDeps {
   notify: (text: string) => void;
 }
 
+/** Where a cluster's pods find their images. "cluster" stands for Flotilla's own image store. */
+type Destination = "host-docker" | "containerd" | "cluster";
+
+function getDestination(config: ClusterSummary | undefined): Destination {
+  if (config?.dockerEndpoint) return "host-docker";
+  return config?.runtime === "containerd" ? "containerd" : "cluster";
+}
+
 /** Builds the images that a lab needs, unless they exist. None is pulled from a registry. */
 export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Promise<void> {
   if (names.includes("etcd")) await buildEtcdImage(deps);
   if (names.every((name) => name === "etcd")) return;
   const { config } = await deps.control.status();
-  const runtime = config?.runtime ?? "";
+  const destination = getDestination(config);
   const images = readScriptImages(deps.root);
   const existing =
-    runtime === "docker"
+    destination === "host-docker"
       ? await dockerImages(images, deps.env)
       : (await deps.control.images()).map(({ name }) => name);
   const isMissing = (name: string) =>
     !existing.some((known) => known === name || known === `docker.io/${name}`);
   for (const image of images.filter(({ name }) => names.includes(name))) {
     if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`))) {
-      await buildScriptImage(image, runtime, deps);
+      await buildScriptImage(image, destination, deps);
     }
   }
   if (
     names.includes("dockercoins") &&
     DOCKERCOINS.some((service) => isMissing(`dockercoins/${service}:v0.1`))
   ) {
-    await buildDockercoinsImages(runtime, deps);
+    await buildDockercoinsImages(destination, deps);
   }
 }
 
@@ -78,16 +87,16 @@ async function dockerImages(images: ScriptImage[], env: Record<string, string>):
 }
 
 /**
- * Creates an image from a rootfs. The process runtime uses the directory in place; containerd gets
+ * Creates an image from a rootfs. The cluster's store copies the directory; containerd gets
  * an archive.
  */
 async function addRootfs(
-  runtime: string,
+  destination: Destination,
   { control, dir }: ImageDeps,
   image: DirectoryImage,
   root: string,
 ): Promise<void> {
-  if (runtime !== "containerd") return control.addImage(image, root);
+  if (destination !== "containerd") return control.addImage(image, root);
   const archive = join(dir, "image.tar");
   try {
     await packDirectory(root, image, archive, process.arch);
@@ -110,7 +119,7 @@ async function buildEtcdImage({ control, dir, dist, env }: ImageDeps): Promise<v
 
 async function buildScriptImage(
   image: ScriptImage,
-  runtime: string,
+  destination: Destination,
   deps: ImageDeps,
 ): Promise<void> {
   const { dir, scripts, env } = deps;
@@ -119,7 +128,7 @@ async function buildScriptImage(
 
   for (const VERSION of image.tags) {
     const name = `lab/${image.name}:${VERSION}`;
-    if (runtime === "docker") {
+    if (destination === "host-docker") {
       const changes = [
         `CMD ${JSON.stringify(image.cmd)}`,
         "ENV PATH=/bin",
@@ -136,7 +145,7 @@ async function buildScriptImage(
       );
     } else {
       await addRootfs(
-        runtime,
+        destination,
         deps,
         { name, cmd: [...image.cmd], env: { PATH: "/bin", VERSION } },
         root,
@@ -145,7 +154,7 @@ async function buildScriptImage(
   }
 }
 
-async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise<void> {
+async function buildDockercoinsImages(destination: Destination, deps: ImageDeps): Promise<void> {
   const { dir, root, scripts, notify } = deps;
   const buildScript = join(root, "examples/dockercoins/build.sh");
   // The source directory may belong to another user, or be part of a Docker image, whose files
@@ -156,10 +165,10 @@ async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise
   notify("DockerCoins …\n");
   await mustRun(
     buildScript,
-    `${variables} sh ${shellQuote(buildScript)} ${runtime === "docker" ? "" : "--no-docker"}`,
+    `${variables} sh ${shellQuote(buildScript)} ${destination === "host-docker" ? "" : "--no-docker"}`,
     scripts,
   );
-  if (runtime === "docker") return;
+  if (destination === "host-docker") return;
 
   for (const name of DOCKERCOINS) {
     const cmd =
@@ -167,7 +176,7 @@ async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise
         ? ["/bin/redis-server", "/etc/redis.conf"]
         : ["/bin/node", `/app/${name}.mjs`];
     await addRootfs(
-      runtime,
+      destination,
       deps,
       { name: `dockercoins/${name}:v0.1`, cmd, env: {} },
       join(out, "rootfs", name),

@@ -40,6 +40,7 @@ export interface NodeConfig {
   rootFileSystem: RootFileSystem | undefined;
   shell: Command | undefined;
   faultAgent: Command | undefined;
+  registry: LoopbackForward | undefined;
   sandbox: { $case: "namespaces"; value: NamespacesSandbox } | { $case: "container"; value: ContainerSandbox } | {
     $case: "host";
     value: HostSandbox;
@@ -53,6 +54,7 @@ export interface RootFileSystem {
   volatileDirectories: string[];
   writableCgroup: string;
   toolsSocket: string;
+  temporaryDirectories: string[];
 }
 
 export interface RootFileSystem_LinksEntry {
@@ -120,6 +122,11 @@ export interface CgroupConfig_WeightsEntry {
 export interface DiskConfig {
   image: string;
   sizeBytes: number;
+}
+
+export interface LoopbackForward {
+  port: number;
+  socket: string;
 }
 
 export interface DockerConfig {
@@ -492,6 +499,7 @@ function createBaseNodeConfig(): NodeConfig {
     rootFileSystem: undefined,
     shell: undefined,
     faultAgent: undefined,
+    registry: undefined,
     sandbox: undefined,
   };
 }
@@ -524,6 +532,9 @@ export const NodeConfig: MessageFns<NodeConfig> = {
     }
     if (message.faultAgent !== undefined) {
       Command.encode(message.faultAgent, writer.uint32(74).fork()).join();
+    }
+    if (message.registry !== undefined) {
+      LoopbackForward.encode(message.registry, writer.uint32(114).fork()).join();
     }
     switch (message.sandbox?.$case) {
       case "namespaces":
@@ -619,6 +630,14 @@ export const NodeConfig: MessageFns<NodeConfig> = {
             message.faultAgent = Command.decode(reader, reader.uint32());
             continue;
           }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.registry = LoopbackForward.decode(reader, reader.uint32());
+            continue;
+          }
           case 10: {
             if (tag !== 82) {
               break;
@@ -683,6 +702,9 @@ export const NodeConfig: MessageFns<NodeConfig> = {
     message.faultAgent = (object.faultAgent !== undefined && object.faultAgent !== null)
       ? Command.fromPartial(object.faultAgent)
       : undefined;
+    message.registry = (object.registry !== undefined && object.registry !== null)
+      ? LoopbackForward.fromPartial(object.registry)
+      : undefined;
     switch (object.sandbox?.$case) {
       case "namespaces": {
         if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
@@ -708,7 +730,15 @@ export const NodeConfig: MessageFns<NodeConfig> = {
 };
 
 function createBaseRootFileSystem(): RootFileSystem {
-  return { base: [], mounts: [], links: {}, volatileDirectories: [], writableCgroup: "", toolsSocket: "" };
+  return {
+    base: [],
+    mounts: [],
+    links: {},
+    volatileDirectories: [],
+    writableCgroup: "",
+    toolsSocket: "",
+    temporaryDirectories: [],
+  };
 }
 
 export const RootFileSystem: MessageFns<RootFileSystem> = {
@@ -730,6 +760,9 @@ export const RootFileSystem: MessageFns<RootFileSystem> = {
     }
     if (message.toolsSocket !== "") {
       writer.uint32(50).string(message.toolsSocket);
+    }
+    for (const v of message.temporaryDirectories) {
+      writer.uint32(58).string(v!);
     }
     return writer;
   },
@@ -793,6 +826,14 @@ export const RootFileSystem: MessageFns<RootFileSystem> = {
             message.toolsSocket = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.temporaryDirectories.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -824,6 +865,7 @@ export const RootFileSystem: MessageFns<RootFileSystem> = {
     message.volatileDirectories = object.volatileDirectories?.map((e) => e) || [];
     message.writableCgroup = object.writableCgroup ?? "";
     message.toolsSocket = object.toolsSocket ?? "";
+    message.temporaryDirectories = object.temporaryDirectories?.map((e) => e) || [];
     return message;
   },
 };
@@ -1682,6 +1724,68 @@ export const DiskConfig: MessageFns<DiskConfig> = {
     const message = createBaseDiskConfig();
     message.image = object.image ?? "";
     message.sizeBytes = object.sizeBytes ?? 0;
+    return message;
+  },
+};
+
+function createBaseLoopbackForward(): LoopbackForward {
+  return { port: 0, socket: "" };
+}
+
+export const LoopbackForward: MessageFns<LoopbackForward> = {
+  encode(message: LoopbackForward, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.port !== 0) {
+      writer.uint32(8).int32(message.port);
+    }
+    if (message.socket !== "") {
+      writer.uint32(18).string(message.socket);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LoopbackForward {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLoopbackForward();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.port = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.socket = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<LoopbackForward>): LoopbackForward {
+    return LoopbackForward.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LoopbackForward>): LoopbackForward {
+    const message = createBaseLoopbackForward();
+    message.port = object.port ?? 0;
+    message.socket = object.socket ?? "";
     return message;
   },
 };

@@ -42,9 +42,9 @@ export interface PullSettings {
 }
 
 /**
- * The images of the process handler. Manually registered images take precedence over pulled ones.
+ * The images that all nodes of a cluster share. Manually registered images take precedence over pulled ones.
  */
-export class ProcessImages {
+export class ClusterImages {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly imageDir: string;
   private readonly isReadOnly: boolean;
@@ -179,6 +179,16 @@ export class ProcessImages {
       volumes,
     };
   }
+}
+
+/**
+ * Checks that the pods of a namespace may use an image.
+ * @throws CriError if the image is restricted to other namespaces
+ */
+export function requireNamespace({ name, namespaces }: StoredImage, namespace: string): void {
+  if (!namespaces || namespaces.includes(namespace)) return;
+  const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
+  throw criErrors.failed(`image "${name}"`, why);
 }
 
 function toCredentials(auth: AuthConfig | undefined): Credentials | undefined {
