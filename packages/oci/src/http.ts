@@ -14,7 +14,7 @@ import { ImageError, TransientError } from "./errors.ts";
 import type { TlsOptions } from "./registries.ts";
 
 export interface HttpRequest {
-  method?: "GET" | "POST";
+  method?: "GET" | "HEAD" | "POST";
   headers?: Record<string, string>;
   body?: string;
   tls: TlsOptions;
@@ -31,6 +31,7 @@ export interface HttpResponse {
 
 /** A request fails if the registry sends no data for this time. */
 const IDLE_TIMEOUT_MS = 60_000;
+const GO_METHOD_NAMES = { GET: "Get", HEAD: "Head", POST: "Post" };
 const MAX_TEXT_BYTES = 8 * 1024 * 1024;
 
 /**
@@ -47,7 +48,7 @@ export async function send(
 
   const failed = (error: Error) =>
     new TransientError(
-      `failed to do request: ${method === "GET" ? "Get" : "Post"} "${url.origin}${url.pathname}": ${toGoMessage(error.message) || (error as NodeJS.ErrnoException).code}`,
+      `failed to do request: ${GO_METHOD_NAMES[method]} "${url.origin}${url.pathname}": ${toGoMessage(error.message) || (error as NodeJS.ErrnoException).code}`,
     );
 
   let socket: Duplex;

@@ -9,7 +9,7 @@ import type { Clock } from "@flotilla/base";
 import { silentLogger } from "@flotilla/base";
 import { dialDirectly, untilAborted } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
-import { collectByDiskUse, prune } from "./image-gc.ts";
+import { collectByDiskUse, DEFAULT_IMAGE_GC_POLICY, prune } from "./image-gc.ts";
 import { readProxies } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { locate } from "./stack.ts";
@@ -355,5 +355,29 @@ configs: { "*": { auth: { username: me, password: word } } }`;
       "hub.example/web:1",
     );
     assert.match(registry.requests.at(-1)!, /\/v2\/proxy\/hub\/library\/web\//);
+  }
+});
+
+test("six nodes that pull an image download it once, and a moved tag is downloaded again", {
+  skip,
+}, async (t) => {
+  const config = { registriesFile: "", dockerConfigFile: "", arch: process.arch };
+  const collection = { ...DEFAULT_IMAGE_GC_POLICY, highPercent: 100 };
+  const deps = { clock, log: silentLogger, dial };
+  const writer = createStoreWriter(store, deps, { ...config, collection });
+  t.after(() => writer.close());
+  const pullOnSixNodes = async () => {
+    const pulls = Array.from({ length: 6 }, () =>
+      writer.pull(`${registry.host}/shared:1`, undefined, t.signal),
+    );
+    return [...new Set((await Promise.all(pulls)).map(({ id }) => id))];
+  };
+
+  for (const [index, content] of ["first", "second"].entries()) {
+    const image = createTestImage([await createLayer(["app", content])]);
+    registry.push("shared:1", image);
+    assert.deepEqual(await pullOnSixNodes(), [image.id]);
+    assert.equal(count(/^GET .*\/manifests\//), index + 1);
+    assert.equal(count(/^GET .*\/blobs\//), 2 * (index + 1), "one layer and one configuration");
   }
 });

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
-import { type Clock, zip } from "@flotilla/base";
+import { assert, type Clock, zip } from "@flotilla/base";
 import { hashStream, openArchive } from "./decompress.ts";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
@@ -78,12 +78,16 @@ export async function pullImage(
     const registries = readRegistries(config.registriesFile);
     const auth = credentials ?? (await dockerCredentials(config.dockerConfigFile, image));
     const endpoints = getEndpoints(reference.registry, registries, auth);
-    const found = await resolve(deps, endpoints, reference);
-    const repoDigest = `${familiarName(reference)}@${found.digest}`;
     const before = store.find(image);
-    if (before?.repoDigest === repoDigest && store.isComplete(before)) {
-      return adopt(store, before, image);
+    const complete = before && store.isComplete(before) ? before : undefined;
+    const found = await resolve(deps, endpoints, reference, complete?.repoDigest.split("@")[1]);
+    if (found === "unchanged") {
+      assert(complete, "only an image in the store can be unchanged");
+      return adopt(store, complete, image);
     }
+
+    const repoDigest = `${familiarName(reference)}@${found.digest}`;
+    if (complete?.repoDigest === repoDigest) return adopt(store, complete, image);
     return await fetchImage(store, deps, config, { image, repoDigest, ...found }, onProgress);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
@@ -113,22 +117,26 @@ interface Found {
 /**
  * Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is
  * reported.
+ * @param knownDigest the digest of the manifest that the store has. If the registry still has that
+ *   one, nothing is fetched
  */
 async function resolve(
   { clock, dial }: PullDeps,
   endpoints: readonly Endpoint[],
   reference: ImageReference,
-): Promise<Found> {
+  knownDigest: string | undefined,
+): Promise<Found | "unchanged"> {
+  const name = reference.digest ?? reference.tag ?? "latest";
   try {
     return await retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
       let failure: unknown;
       for (const endpoint of endpoints) {
         const repository = new Repository(dial, endpoint, reference);
         try {
-          return {
-            repository,
-            ...(await repository.manifest(reference.digest ?? reference.tag ?? "latest")),
-          };
+          if (knownDigest && (await repository.findDigest(name)) === knownDigest) {
+            return "unchanged";
+          }
+          return { repository, ...(await repository.manifest(name)) };
         } catch (error) {
           failure = error;
           // The registry itself has responded. Trying its other endpoints could only hide the

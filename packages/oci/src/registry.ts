@@ -34,7 +34,7 @@ export class Repository {
    * @throws ImageError
    */
   async manifest(tagOrDigest: string): Promise<{ text: string; digest: string }> {
-    const reply = await this.get(`manifests/${tagOrDigest}`, { accept: ACCEPTED });
+    const reply = await this.request(`manifests/${tagOrDigest}`, { accept: ACCEPTED });
     if (reply.status !== 200) throw await this.errorFor(reply);
     const text = await readText(reply);
     const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
@@ -45,12 +45,24 @@ export class Repository {
   }
 
   /**
+   * Returns the digest of a manifest or an index, or undefined if the registry doesn't tell it. It
+   * uses a HEAD request, which Docker Hub doesn't count as a pull.
+   * @throws ImageError if the registry is unreachable
+   */
+  async findDigest(tagOrDigest: string): Promise<string | undefined> {
+    const reply = await this.request(`manifests/${tagOrDigest}`, { accept: ACCEPTED }, "HEAD");
+    reply.body.destroy();
+    const digest = reply.headers["docker-content-digest"];
+    return reply.status === 200 && typeof digest === "string" ? digest : undefined;
+  }
+
+  /**
    * Fetches a blob starting at `offset`. A registry without range support responds with 200 and the
    * whole blob.
    * @throws ImageError
    */
   async blob(digest: string, offset: number): Promise<HttpResponse> {
-    const reply = await this.get(
+    const reply = await this.request(
       `blobs/${digest}`,
       offset > 0 ? { range: `bytes=${offset}-` } : {},
     );
@@ -60,14 +72,18 @@ export class Repository {
     return reply;
   }
 
-  private async get(path: string, headers: Record<string, string>): Promise<HttpResponse> {
+  private async request(
+    path: string,
+    headers: Record<string, string>,
+    method: "GET" | "HEAD" = "GET",
+  ): Promise<HttpResponse> {
     const base = this.endpoint.url;
     // The address of a mirror may contain the API's own path already:
     // https://mirror.example/v2/docker-hub
     const api = /\/v2(\/|$)/.test(base) ? base : `${base}/v2`;
     const url = new URL(`${api}/${this.name}/${path}`);
     if (this.endpoint.mirror) url.searchParams.set("ns", this.reference.registry);
-    const reply = await this.follow(url, headers);
+    const reply = await this.follow(url, headers, method);
     // Another host to which the registry has redirected us doesn't get the credentials
     // (CVE-2020-15157).
     if (reply.status !== 401 || reply.url.origin !== url.origin) return reply;
@@ -76,14 +92,18 @@ export class Repository {
     if (!authorization || authorization === this.authorization) return reply;
     reply.body.destroy();
     this.authorization = authorization;
-    return this.follow(url, headers);
+    return this.follow(url, headers, method);
   }
 
   /**
    * Sends a request and follows redirects, which are common for blobs. Another host doesn't get the
    * credentials.
    */
-  private async follow(first: URL, headers: Record<string, string>): Promise<HttpResponse> {
+  private async follow(
+    first: URL,
+    headers: Record<string, string>,
+    method: "GET" | "HEAD",
+  ): Promise<HttpResponse> {
     let url = first;
     for (let hops = 0; hops <= MAX_REDIRECTS; hops++) {
       const authHeader: Record<string, string> =
@@ -91,6 +111,7 @@ export class Repository {
           ? { authorization: this.authorization }
           : {};
       const reply = await send(this.dial, url, {
+        method,
         headers: { ...headers, ...authHeader },
         tls: this.endpoint.tls,
       });

@@ -3,12 +3,13 @@
 
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type Server } from "node:http";
-import { type Clock, errorMessage, type Logger, readJson } from "@flotilla/base";
+import { type Clock, errorMessage, KeyedMutex, type Logger, readJson } from "@flotilla/base";
 import { type Dial, untilAborted } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { ImageError, type ImageErrorKind } from "./errors.ts";
 import { collectByDiskUse, type ImageGCPolicy } from "./image-gc.ts";
 import { type PullConfig, pullImage } from "./pull.ts";
+import { canonicalName } from "./reference.ts";
 import type { ImageStore, StoredImage } from "./store.ts";
 
 /** Adds images to a store, and removes them. */
@@ -49,12 +50,17 @@ export function createStoreWriter(
     }
   };
   const timer = clock.setInterval(() => void collect(), COLLECTION_PERIOD_MS);
+  // Nodes that need an image at the same time take turns, so that only the first one downloads its
+  // manifest. Registries count those downloads for their rate limits.
+  const pulls = new KeyedMutex();
 
   return {
     async pull(name, credentials, signal) {
       await collect();
       const deps = { clock, dial: untilAborted(dial, signal) };
-      return pullImage(store, deps, config, name, credentials);
+      return pulls.runExclusive(canonicalName(name), () =>
+        pullImage(store, deps, config, name, credentials),
+      );
     },
     remove: async (reference) => void (await store.removeNamed(reference)),
     close: () => timer.cancel(),
