@@ -6,6 +6,7 @@ const READY_PERIOD_MS = 5_000;
 const WAITING_PERIOD_MS = 200;
 /** The time without a response after which the runtime is considered down, as upstream. */
 const RUNTIME_DOWN_TIMEOUT_MS = 30_000;
+const RUNTIME_IS_DOWN = "container runtime is down";
 
 export interface RuntimeState {
   /** Why the runtime or its network isn't ready. Empty if both are. */
@@ -29,7 +30,7 @@ export interface RuntimeState {
  */
 export class RuntimeWatch {
   state: RuntimeState = {
-    problems: ["container runtime is down"],
+    problems: [RUNTIME_IS_DOWN],
     name: "unknown",
     version: "0",
     supplementalGroupsPolicy: false,
@@ -62,14 +63,22 @@ export class RuntimeWatch {
     signal: AbortSignal,
     readyPeriodMs = READY_PERIOD_MS,
   ): Promise<void> {
+    const update = (state: RuntimeState) => {
+      const hasChanged = JSON.stringify(state) !== JSON.stringify(this.state);
+      this.state = state;
+      if (!hasChanged) return;
+      this.deps.log.info("runtime state changed", { ...state });
+      changed();
+    };
+
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
-      const before = JSON.stringify(this.state);
-      this.state = await this.poll();
-      if (JSON.stringify(this.state) !== before) {
-        this.deps.log.info("runtime state changed", { ...this.state });
-        changed();
-      }
+      // A call to a runtime that hangs only fails after two minutes, but the runtime is down before.
+      const silence = this.deps.clock.setTimeout(
+        () => update({ ...this.state, problems: [RUNTIME_IS_DOWN] }),
+        RUNTIME_DOWN_TIMEOUT_MS,
+      );
+      update(await this.poll().finally(() => silence.cancel()));
       const periodMs = this.state.problems.length === 0 ? readyPeriodMs : WAITING_PERIOD_MS;
       await sleep(this.deps.clock, periodMs, this.wakeUp.signal, signal);
     }
@@ -89,7 +98,7 @@ export class RuntimeWatch {
         .map((c) =>
           c.type === "NetworkReady"
             ? `container runtime network not ready: NetworkReady=false reason:${c.reason} message:${c.message}`
-            : `container runtime status: ${c.type}=false reason:${c.reason} message:${c.message}`,
+            : `container runtime not ready: RuntimeReady=false reason:${c.reason} message:${c.message}`,
         );
 
       return {
@@ -105,7 +114,7 @@ export class RuntimeWatch {
       if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS) {
         return this.state;
       }
-      return { ...this.state, problems: ["container runtime is down"] };
+      return { ...this.state, problems: [RUNTIME_IS_DOWN] };
     }
   }
 }
