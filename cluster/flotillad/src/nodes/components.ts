@@ -28,7 +28,12 @@ import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
 import { CNI_BIN } from "./cni-plugins.ts";
 import { containerdPaths } from "./containerd.ts";
-import { DOCKER_PATHS, DOCKER_SERVICES, getDockerEnvironment } from "./docker-engine.ts";
+import {
+  DOCKER_PATHS,
+  DOCKER_SERVICES,
+  DOCKER_STOP_GRACE_MS,
+  getDockerEnvironment,
+} from "./docker-engine.ts";
 import type { Driver } from "./driver.ts";
 import {
   formatKubeadmFlags,
@@ -92,7 +97,7 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
   const ownEngine = () =>
     Object.entries(DOCKER_SERVICES).map(([name, argv]) => {
       const env = { PATH: NODE_INSTALL.path, ...getDockerEnvironment(context) };
-      return service(name, argv, { command: { argv, env } });
+      return service(name, argv, { command: { argv, env }, stopGraceMs: DOCKER_STOP_GRACE_MS });
     });
   const hostEngineAdapter = () => {
     const argv = [...nodeCommand(install, "container-runtime"), ...hostDockerArgs(context)];

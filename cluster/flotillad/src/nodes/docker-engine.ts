@@ -29,6 +29,9 @@ export const DOCKER_SERVICES = {
   docker: ["dockerd", `--containerd=${CONTAINERD_SOCKET}`],
 };
 
+/** Before dockerd exits, it stops its containers, which get ten seconds. */
+export const DOCKER_STOP_GRACE_MS = 20_000;
+
 /** Where the entrypoint of Flotilla's image puts the certificates of the user's company. */
 const COMPANY_CA = "/etc/ssl/certs/flotilla-ca.pem";
 /** The directory among the node's tools that has a copy of them. */

@@ -79,15 +79,16 @@ export class Services {
     } else if (action !== Action.LIST) {
       const service = this.find(name);
       if (!service) throw new UsageError(`there is no service "${name}"`);
+      const { stopGraceMs = STOP_GRACE_MS } = this.getConfig(name);
       if (action === Action.ENABLE || action === Action.DISABLE) {
         this.setDisabled(name, action === Action.DISABLE);
       } else if (
         action === Action.STOP ||
         (action === Action.RESTART && !this.meetsConditions(name))
       ) {
-        await service.stop(STOP_GRACE_MS);
+        await service.stop(stopGraceMs);
       } else if (action === Action.RESTART || (!service.process && this.meetsConditions(name))) {
-        await service.restart(STOP_GRACE_MS);
+        await service.restart(stopGraceMs);
       }
     }
     return this.all.map(({ spec, process, isRestarting }) => ({

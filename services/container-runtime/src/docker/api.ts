@@ -83,6 +83,18 @@ export function daemonMessage(error: unknown): string {
 }
 
 /**
+ * Returns the message with which Docker's own client reports a failed call: either the daemon's
+ * response, or that nothing listens on its socket.
+ */
+export function describeFailure(error: unknown): string {
+  const { syscall, address } = error as NodeJS.ErrnoException & { address?: string };
+  if (syscall === "connect" && address?.startsWith("/")) {
+    return `Cannot connect to the Docker daemon at unix://${address}. Is the docker daemon running?`;
+  }
+  return `Error response from daemon: ${daemonMessage(error)}`;
+}
+
+/**
  * Waits for a call to the daemon.
  * @throws CriError with the daemon's message if the call fails
  */
@@ -94,7 +106,7 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
     if (getHttpStatus(error) === 404) {
       throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
     }
-    throw criErrors.failed(what, `Error response from daemon: ${daemonMessage(error)}`);
+    throw criErrors.failed(what, describeFailure(error));
   }
 }
 

@@ -4,6 +4,7 @@ import { ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts
 import { dialPod } from "../dial.ts";
 import {
   connectDocker,
+  describeFailure,
   getHttpStatus,
   ignoreStatuses,
   negotiate,
@@ -138,13 +139,13 @@ function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits 
           getHttpStatus(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error),
         )
         .catch((error: Error) => error);
-      const down = pong instanceof Error ? pong.message : undefined;
+      const down = pong instanceof Error ? describeFailure(pong) : undefined;
       const problem = await network.problem();
 
       return [
         condition(
           "RuntimeReady",
-          down && `docker daemon is not ready: ${down}`,
+          down && `docker: failed to get docker version: ${down}`,
           "DockerDaemonNotReady",
         ),
         condition("NetworkReady", problem, "NetworkPluginNotReady"),

@@ -32,7 +32,7 @@ import {
 } from "./labels.ts";
 import { type NodeOnHost, toHostConfig, toHostPath, toNodePath } from "./node-paths.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
-import { withPrivileges } from "./privileged.ts";
+import { protectKernel, withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
 import { nameSuffix, verboseInfo } from "./sandboxes.ts";
 
@@ -112,7 +112,8 @@ export class Containers {
       sandbox.linux?.resources,
     );
 
-    const onHost = toHostConfig(this.context.node, config);
+    const { node, dockerInNode } = this.context;
+    const onHost = toHostConfig(node, node.root || dockerInNode ? protectKernel(config) : config);
     const created = await this.volumes.make(onHost.mounts, namespace, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, {
         ...data,

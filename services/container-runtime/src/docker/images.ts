@@ -4,7 +4,14 @@ import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.
 import type { Credentials } from "@flotilla/oci";
 import { dockerCredentials } from "@flotilla/oci/registries.ts";
 import type { ImageInfo, ImageInspectInfo } from "dockerode";
-import { daemon, daemonMessage, followProgress, getHttpStatus, ignoreStatuses } from "./api.ts";
+import {
+  daemon,
+  daemonMessage,
+  describeFailure,
+  followProgress,
+  getHttpStatus,
+  ignoreStatuses,
+} from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 /** The TTL of the name-to-ID cache. Starting a pod needs the ID twice within this time. */
@@ -92,10 +99,7 @@ export function createImages(context: DockerContext): Images {
         }); // The daemon cancels the pull when its client disconnects.
         await followProgress(docker, output);
       } catch (error) {
-        throw criErrors.failed(
-          `failed to pull image "${name}"`,
-          `Error response from daemon: ${daemonMessage(error)}`,
-        );
+        throw criErrors.failed(`failed to pull image "${name}"`, describeFailure(error));
       }
       const image = await inspect(reference);
       if (!image) throw criErrors.imageNotFound(name);

@@ -4,7 +4,6 @@
 import { join, relative } from "node:path";
 import { criErrors } from "@flotilla/cri";
 import { type ContainerConfig, NamespaceMode } from "@flotilla/cri/messages.ts";
-import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import { resolveIn } from "@flotilla/oci/stack.ts";
 
 export interface NodeOnHost {
@@ -68,8 +67,6 @@ export function toHostConfig(node: NodeOnHost, config: ContainerConfig): Contain
       "in Docker, a privileged container with hostPID would act on your computer instead of the node: give the pod runtimeClassName: process, or create the cluster with --runtime process",
     );
   }
-
-  if (security?.privileged) security.readonlyPaths = ["/sys", ...listKernelSettings()];
 
   for (const mount of translated.mounts.filter(({ hostPath }) => hostPath !== "")) {
     const { path, isReadOnly } = toHostPath(node, mount.hostPath);

@@ -19,8 +19,15 @@ test("a daemon without SYS_RESOURCE gives privileged containers everything else"
   assert.deepEqual(HostConfig?.Devices, [
     { PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rwm" },
   ]);
-  const plain = { Image: "a", HostConfig: { Memory: 1 } };
-  assert.equal(withPrivileges(plain, privileges), plain);
+});
+
+test("other containers only get the requested capabilities that the daemon has", () => {
+  const privileges = reducedPrivileges(status("000001fffeffffff"), [fuse])!;
+  const adapt = (CapAdd: string[]) => withPrivileges({ HostConfig: { CapAdd } }, privileges);
+  assert.deepEqual(adapt(["SYS_RESOURCE", "cap_net_admin"]), {
+    HostConfig: { CapAdd: ["NET_ADMIN"] },
+  });
+  assert.deepEqual(adapt(["ALL"]), { HostConfig: { CapAdd: privileges.CapAdd } });
 });
 
 test("a daemon with all capabilities needs no reduced privileges", () => {

@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
+import type { ContainerConfig } from "@flotilla/cri/messages.ts";
+import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { nodeDevices } from "../process/devices.ts";
 import { ALL } from "../process/spec/capabilities.ts";
@@ -55,6 +57,17 @@ export function readOwnPrivileges(): HostConfig | undefined {
   const allowed = unlessErrorCode(["ENOENT"], () => readFileSync(V1_DEVICES, "utf8"));
   if (!privileges || allowed === undefined) return privileges;
   return { ...privileges, DeviceCgroupRules: allowed.trim().split("\n") };
+}
+
+/**
+ * Keeps a privileged container from changing the settings of the kernel, which its node shares with
+ * the host.
+ */
+export function protectKernel(config: ContainerConfig): ContainerConfig {
+  const security = config.linux?.securityContext;
+  if (!config.linux || !security?.privileged) return config;
+  const readonlyPaths = ["/sys", ...listKernelSettings()];
+  return { ...config, linux: { ...config.linux, securityContext: { ...security, readonlyPaths } } };
 }
 
 /** Omits the capabilities that the daemon lacks, as the process runtime does. */

@@ -14,7 +14,7 @@ import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
 import {
   daemon,
-  daemonMessage,
+  describeFailure,
   getHttpStatus,
   ignoreStatuses,
   undefinedIfNotFound,
@@ -112,10 +112,7 @@ export class Sandboxes {
         return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`)))
           .id;
       }
-      throw criErrors.failed(
-        "failed to create the sandbox",
-        `Error response from daemon: ${daemonMessage(error)}`,
-      );
+      throw criErrors.failed("failed to create the sandbox", describeFailure(error));
     }
   }
 

@@ -105,6 +105,7 @@ export interface ServiceConfig {
   hasUnit: boolean;
   runsOnHost: boolean;
   disabledFile: string;
+  stopGraceMs?: number | undefined;
 }
 
 export interface CgroupConfig {
@@ -1360,6 +1361,7 @@ function createBaseServiceConfig(): ServiceConfig {
     hasUnit: false,
     runsOnHost: false,
     disabledFile: "",
+    stopGraceMs: undefined,
   };
 }
 
@@ -1391,6 +1393,9 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     }
     if (message.disabledFile !== "") {
       writer.uint32(74).string(message.disabledFile);
+    }
+    if (message.stopGraceMs !== undefined) {
+      writer.uint32(96).int32(message.stopGraceMs);
     }
     return writer;
   },
@@ -1475,6 +1480,14 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
             message.disabledFile = reader.string();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.stopGraceMs = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1503,6 +1516,7 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     message.hasUnit = object.hasUnit ?? false;
     message.runsOnHost = object.runsOnHost ?? false;
     message.disabledFile = object.disabledFile ?? "";
+    message.stopGraceMs = object.stopGraceMs ?? undefined;
     return message;
   },
 };
