@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
+import { drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { labInDashboard } from "../cluster/suites/dashboard-browser.ts";
 import {
@@ -42,6 +43,12 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
         await cluster.flotilla("lab", "test", lab, "--timeout", "300"),
         new RegExp(`✓ ${lab}`),
       );
+    });
+  }
+
+  for (const { name } of drillCatalog().causes.filter(({ needs }) => needs.dockerInNodes)) {
+    test(`the drill ${name} can be solved`, async () => {
+      await cluster.flotilla("drill", "test", name, "--discard");
     });
   }
 

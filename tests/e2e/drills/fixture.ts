@@ -34,7 +34,9 @@ export function useDrillCluster() {
  */
 export function proveLayer(layer: Cause["layer"]): void {
   const { succeeds } = useDrillCluster();
-  for (const { name, needs } of drillCatalog().causes.filter((cause) => cause.layer === layer)) {
+  // The suite compose proves those that need Docker.
+  const causes = drillCatalog().causes.filter(({ needs }) => !needs.dockerInNodes);
+  for (const { name, needs } of causes.filter((cause) => cause.layer === layer)) {
     const only = needs.realNodes ? [] : ["--only", "solution"];
     test(name, () => succeeds("test", name, "--discard", ...only));
   }

@@ -124,6 +124,8 @@ const EN = {
     `this drill needs a larger cluster; create one with: ${upWith(needs)}`,
   needsRealCluster:
     "this drill needs real nodes; install Flotilla, run `flotilla up`, and start it there with the same seed, level and topic",
+  needsDocker:
+    "this drill needs a Docker engine in each node, which the cluster of Docker Compose has; use another seed",
   needsDisks:
     "this drill needs nodes with disks of their own, which need root and don't exist under Docker Compose; use another seed",
   needsSnapshot:
@@ -254,6 +256,8 @@ const ES: Messages = {
     `este simulacro necesita un clúster más grande; crea uno con: ${upWith(needs)}`,
   needsRealCluster:
     "este simulacro necesita nodos reales; instala Flotilla, ejecuta `flotilla up` y empiézalo allí con la misma semilla, nivel y tema",
+  needsDocker:
+    "este simulacro necesita un motor de Docker en cada nodo, como en el clúster de Docker Compose; usa otra semilla",
   needsDisks:
     "este simulacro necesita nodos con disco propio, que requieren root y no existen con Docker Compose; usa otra semilla",
   needsSnapshot:

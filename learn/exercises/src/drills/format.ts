@@ -33,6 +33,8 @@ export type Check = Symptom["check"];
 
 /** A cluster's size, or the smallest one that something needs. */
 export type Needs = CauseSpec["needs"] & {
+  /** Whether each node has a Docker engine of its own. */
+  dockerInNodes?: boolean | undefined;
   /** Whether the cluster can have snapshots. A cause needs them if no script reverts it. */
   snapshots?: boolean;
 };

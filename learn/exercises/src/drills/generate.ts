@@ -120,6 +120,7 @@ export const computeNeeds = (causes: readonly Cause[]): Needs => ({
   workers: Math.max(...causes.map(({ needs }) => needs.workers)),
   realNodes: causes.some(({ needs }) => needs.realNodes),
   nodeDisks: causes.some(({ needs }) => needs.nodeDisks),
+  dockerInNodes: causes.some(({ needs }) => needs.dockerInNodes),
   snapshots: causes.some(({ needs }) => needs.snapshots),
 });
 
@@ -128,6 +129,7 @@ export const fits = (needs: Needs, cluster: Needs): boolean =>
   needs.workers <= cluster.workers &&
   (cluster.realNodes || !needs.realNodes) &&
   (cluster.nodeDisks || !needs.nodeDisks) &&
+  (cluster.dockerInNodes || !needs.dockerInNodes) &&
   (cluster.snapshots || !needs.snapshots);
 
 /**

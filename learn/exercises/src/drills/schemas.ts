@@ -88,6 +88,12 @@ const needs = z.strictObject({
     .describe(
       "Whether it needs [node disks](../guides/nodes.md#node-disks), which can fill up without filling the host's.",
     ),
+  dockerInNodes: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether each node needs [a Docker engine of its own](../guides/docker.md#a-docker-engine-in-each-node), as under Docker Compose.",
+    ),
 });
 
 const causeText = z.strictObject({

@@ -28,7 +28,7 @@ export async function describeCluster({
   snapshots,
   nodeDisks = false,
 }: DrillEnvironment): Promise<{ nodes: NodeNames; size: Needs }> {
-  const { nodes } = await lab.control.status();
+  const { nodes, config } = await lab.control.status();
   const named = (role: string) =>
     nodes.filter((node) => node.role === role).map(({ name }) => name);
   const controlPlanes = named("control-plane");
@@ -41,6 +41,7 @@ export async function describeCluster({
       workers: workers.length,
       realNodes,
       nodeDisks,
+      dockerInNodes: config?.runtime === "docker" && !config.dockerEndpoint,
       snapshots: (await snapshots?.areSupported()) ?? false,
     },
   };

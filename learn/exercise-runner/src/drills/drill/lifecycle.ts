@@ -69,6 +69,9 @@ export async function checkSize(env: DrillEnvironment, { causes }: Selection): P
   if (needs.snapshots && !size.snapshots) {
     throw new DrillError((messages) => messages.needsSnapshot);
   }
+  if (needs.dockerInNodes && !size.dockerInNodes) {
+    throw new DrillError((messages) => messages.needsDocker);
+  }
   throw new DrillError((messages) =>
     needs.nodeDisks && !size.nodeDisks ? messages.needsDisks : messages.needsNodes(needs),
   );
