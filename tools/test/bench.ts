@@ -5,6 +5,7 @@ import { buildComponents, exitWithUsage, flushAndExit, loadMain } from "../lib/c
 /** The other files in the directory are helpers. */
 const BENCHMARKS = [
   "boot",
+  "compose",
   "temporary-cluster",
   "chaos",
   "http-load",

@@ -50,7 +50,7 @@ export async function areReady(count?: number): Promise<boolean> {
 }
 
 /** Builds `IMAGE`, unless FLOTILLA_IMAGE names an existing one. */
-async function buildImage(): Promise<void> {
+export async function buildImage(): Promise<void> {
   if (process.env["FLOTILLA_IMAGE"]) return;
   await ok("sh", ["deploy/build-image.sh"], {
     env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually, freePorts } from "@flotilla/testing";
-import { kernelFeatureTests } from "../../support/kernel-features.ts";
+import { dockerEngineTests } from "../../support/docker-engines.ts";
+import { type ClusterUnderTest, kernelFeatureTests } from "../../support/kernel-features.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
 import { killLeaderFromDashboard } from "../cluster/suites/dashboard-browser.ts";
 import { registrySuite } from "../cluster/suites/registry.ts";
@@ -77,18 +78,17 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
 
   registrySuite({ kubectl });
 
-  kernelFeatureTests(
-    () => ({
-      nodes: ["worker1", "worker2"],
-      tryFlotilla: dashboardCluster(() => cluster).tryFlotilla,
-      kubectl: (...args) => kubectl("--request-timeout=0", ...args),
-      async share(name, content) {
-        await cluster.copyContentToContainer([{ target: `/tmp/${name}`, content }]);
-        return `/tmp/${name}`;
-      },
-    }),
-    300_000,
-  );
+  const underTest = (): ClusterUnderTest => ({
+    nodes: ["worker1", "worker2"],
+    tryFlotilla: dashboardCluster(() => cluster).tryFlotilla,
+    kubectl: (...args) => kubectl("--request-timeout=0", ...args),
+    async share(name, content) {
+      await cluster.copyContentToContainer([{ target: `/tmp/${name}`, content }]);
+      return `/tmp/${name}`;
+    },
+  });
+  dockerEngineTests(underTest, 300_000);
+  kernelFeatureTests(underTest, 300_000);
 
   test("every example of the repository is in the image", async () => {
     const examples = await ok("git", ["ls-files", "examples"], { cwd: ROOT });

@@ -6,9 +6,13 @@ import { kernelFeatureTests } from "../../support/kernel-features.ts";
 import { ok } from "../../support/run.ts";
 import type { VmCluster } from "./cluster.ts";
 import { ARCHITECTURES } from "./debian.ts";
-import { INSTALL_DIR } from "./install.ts";
 import { boot, TIMEOUT_MS } from "./vm.ts";
-import { importImage, removeComposeCluster, startComposeCluster } from "./ways.ts";
+import {
+  describeComposeCluster,
+  importImage,
+  removeComposeCluster,
+  startComposeCluster,
+} from "./ways.ts";
 
 /** Debian builds these options as modules. WSL 2 lacks the last one, and LinuxKit the others. */
 const MISSING_MODULES = ["nft_fib*", "nft_numgen", "nft_fwd_netdev"];
@@ -57,17 +61,5 @@ describe("Docker Compose on Debian 13 without some kernel modules", {
     assert.match(await cluster.inVm("lsmod"), /^br_netfilter /m);
   });
 
-  kernelFeatureTests(
-    () => ({
-      nodes: ["worker1", "cp1"],
-      tryFlotilla: (args) => cluster.tryFlotilla(args),
-      kubectl: (...args) => cluster.fastKubectl(...args),
-      async share(name, content) {
-        const path = `${INSTALL_DIR}/workspace/${name}`;
-        await ok(...cluster.vm.ssh("root", `cat >${path}`), { stdin: content });
-        return `/workspace/${name}`;
-      },
-    }),
-    TIMEOUT_MS,
-  );
+  kernelFeatureTests(() => describeComposeCluster(cluster), TIMEOUT_MS);
 });

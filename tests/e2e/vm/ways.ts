@@ -3,11 +3,14 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
 import { eventually } from "@flotilla/testing";
+import { dockerEngineTests } from "../../support/docker-engines.ts";
+import type { ClusterUnderTest } from "../../support/kernel-features.ts";
+import { ok } from "../../support/run.ts";
 import { faultTests, IMAGE, nodeLimitTest, podLimitTests } from "./checks.ts";
 import { VmCluster } from "./cluster.ts";
 import { type Architecture, USER } from "./debian.ts";
 import { IMAGE_CHANGES, INSTALL_DIR } from "./install.ts";
-import { boot, IMAGE_DEVICE, type Vm } from "./vm.ts";
+import { boot, IMAGE_DEVICE, TIMEOUT_MS, type Vm } from "./vm.ts";
 import { wreckTests } from "./wreck.ts";
 
 const SMALLEST = ["--control-planes=1", "--workers=1"];
@@ -173,6 +176,18 @@ export async function removeComposeCluster(cluster: VmCluster): Promise<void> {
   cluster.release();
 }
 
+/** Adapts the result of `startComposeCluster` for the tests that also run outside of a VM. */
+export const describeComposeCluster = (cluster: VmCluster): ClusterUnderTest => ({
+  nodes: ["worker1", "cp1"],
+  tryFlotilla: (args) => cluster.tryFlotilla(args),
+  kubectl: (...args) => cluster.fastKubectl(...args),
+  async share(name, content) {
+    const path = `${INSTALL_DIR}/workspace/${name}`;
+    await ok(...cluster.vm.ssh("root", `cat >${path}`), { stdin: content });
+    return `/workspace/${name}`;
+  },
+});
+
 export function compose(vm: () => Vm): void {
   describe("with Docker Compose", () => {
     let cluster: VmCluster;
@@ -187,6 +202,7 @@ export function compose(vm: () => Vm): void {
     podLimitTests(() => cluster);
     nodeLimitTest(() => cluster);
     faultTests(() => cluster, { hasDisks: true });
+    dockerEngineTests(() => describeComposeCluster(cluster), TIMEOUT_MS);
 
     test("a command runs in a node's container, which has delegated its cgroup", async () => {
       assert.equal(await dockerCompose(vm(), "exec -T worker cat /proc/self/cgroup"), "0::/init");

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import type { TestCluster } from "../../support/cluster.ts";
 
@@ -32,39 +33,45 @@ export const clusterUsage = ({ home, stateDir, name }: TestCluster): Usage[] =>
  * cgroup.
  */
 export function processUsage(path: string, cgroup?: string): Usage[] {
-  return readdirSync("/proc").flatMap((pid) => {
-    if (!/^\d+$/.test(pid)) return [];
-    try {
-      const argv = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-      const isInCgroup =
-        cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
-      if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
+  const belongs = (pid: string) =>
+    readArgv(pid).some((arg) => arg.includes(path)) ||
+    (cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`));
 
-      const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-      // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second
-      // field, in brackets, may contain spaces.
-      const ticks = stat
-        .slice(stat.lastIndexOf(")") + 2)
-        .split(" ")
-        .slice(11, 15)
-        .map(Number);
-      const pssKb = Number(
-        /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0,
-      );
+  return readdirSync("/proc")
+    .filter((pid) => /^\d+$/.test(pid) && unlessExited(() => belongs(pid)))
+    .map(readUsage)
+    .filter((usage) => usage !== undefined);
+}
 
-      return [
-        {
-          pid,
-          component: findBundle(argv) ?? "other",
-          cpuSeconds: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_SECOND,
-          memoryMb: pssKb / 1024,
-        },
-      ];
-    } catch {
-      return []; // the process has exited
-    }
+/** Returns the usage of one process, or undefined if it has exited. */
+export function readUsage(pid: string): Usage | undefined {
+  return unlessExited(() => {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second
+    // field, in brackets, may contain spaces.
+    const ticks = stat
+      .slice(stat.lastIndexOf(")") + 2)
+      .split(" ")
+      .slice(11, 15)
+      .map(Number);
+    const pssKb = Number(
+      /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0,
+    );
+
+    return {
+      pid,
+      component: findBundle(readArgv(pid)) ?? "other",
+      cpuSeconds: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_SECOND,
+      memoryMb: pssKb / 1024,
+    };
   });
 }
+
+const readArgv = (pid: string): string[] =>
+  readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
+
+const unlessExited = <T>(read: () => T): T | undefined =>
+  unlessErrorCode(["ENOENT", "ESRCH", "EACCES"], read);
 
 /** Returns the bundle that a command line runs. Static pods call Node.js by their own name. */
 export function findBundle(argv: readonly string[]): string | undefined {
