@@ -14,10 +14,10 @@ import { isStdin, withInputFile } from "../input-file.ts";
 
 /** Adds the commands image add, pull, load, ls, rm and prune. */
 export function imageCommands(program: Command, context: Context): void {
-  const image = program.command("image").summary("Manage the images of the process runtime");
+  const image = program.command("image").summary("Manage the cluster's images");
 
   common(image.command("add <image>"))
-    .summary("add a directory or tar archive as an image of the process runtime")
+    .summary("add a directory or tar archive as an image, except for the host's Docker and containerd")
     .requiredOption(
       "--path <path>",
       "root filesystem: a directory or a tar archive, which is copied",
@@ -49,7 +49,7 @@ export function imageCommands(program: Command, context: Context): void {
 
   common(image.command("pull <image>"))
     .summary(
-      "pull an image for all process-runtime clusters on this host, or into the host's Docker",
+      "pull an image into the cluster's runtime, which may be this host's Docker",
     )
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
@@ -63,7 +63,7 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("ls"))
-    .summary("list the images of the process runtime")
+    .summary("list the cluster's images, except for those in the host's Docker")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { images } = await control.call(ControlService.listImages, {});
@@ -76,7 +76,7 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("rm <image>"))
-    .summary("remove an image of the process runtime")
+    .summary("remove an image, unless it is in the host's Docker")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         await control.call(ControlService.removeImage, { name });

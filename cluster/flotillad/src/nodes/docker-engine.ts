@@ -51,6 +51,9 @@ root = "${join(DOCKER_PATHS.data, "containerd")}"
 state = "${CONTAINERD_STATE}"
 disabled_plugins = ["io.containerd.grpc.v1.cri"]
 
+[debug]
+level = "warn"
+
 [grpc]
 address = "${CONTAINERD_SOCKET}"
 `;
