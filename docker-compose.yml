@@ -22,7 +22,7 @@ x-container: &container
 x-node: &node
   <<: *container
   depends_on: [flotilla]
-  healthcheck: { test: [CMD, /opt/flotilla/start.sh, is-ready], interval: 5s, start_period: "${FLOTILLA_TIMEOUT:-120}s" }
+  healthcheck: { test: [CMD, /opt/flotilla/start.sh, is-ready], interval: 5s, timeout: 1h, start_period: "${FLOTILLA_TIMEOUT:-120}s" }
   volumes: [state:/var/lib/flotilla]
   environment: { KUBECONFIG: /run/flotilla/node/admin.conf }
   labels: { io.flotilla.cluster: "no" }

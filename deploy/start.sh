@@ -17,6 +17,8 @@ LAST_OPTIONS=$FLOTILLA_HOME/last-options
 WORKSPACE=/workspace
 # A copy of /etc/flotilla, where users mount registries.yaml and ca.crt. It is in the volume, so that the nodes have it too.
 SETTINGS=$FLOTILLA_HOME/.settings
+# This file exists after a health check has passed. It is in memory, so a start of the container or of its node removes it.
+WAS_HEALTHY=/dev/shm/.flotilla-was-healthy
 FORWARDING=/proc/sys/net/ipv4/ip_forward
 
 # Sets up what Docker only provides to privileged containers; this container's capabilities suffice. The network sysctls and cgroups
@@ -127,6 +129,21 @@ single_node() {
   wait $pid # this also reaps the orphaned processes that PID 1 inherits
 }
 
+is_node_ready() {
+  # The last one is for a container that isn't a node of the cluster, and so still has the volume.
+  [ -e $IS_UP ] || [ -e /run/flotilla/node/ready ] || [ -e "$AGENTS/$(cat /etc/hostname)/ready" ]
+}
+
+# Runs a health check's command. To start a check, Docker needs more CPU time than an idle node does in those five seconds. So once
+# Docker knows that the container is healthy, a check lasts five minutes, unless the command fails earlier.
+check_health() {
+  if rm $WAS_HEALTHY 2>/dev/null; then
+    for _ in $(seq 60); do "$@" && sleep 5 || return; done
+  fi
+  "$@" || return
+  touch $WAS_HEALTHY || true # without the file, the checks are only more frequent
+}
+
 case "${1:-up}" in up | agent)
   rm -f $IS_UP $HAS_FAILED
   has_rights || exit 1
@@ -153,11 +170,9 @@ case "${1:-up}" in
       if [ -e $HAS_FAILED ]; then echo "The start has failed. For the reason, run: docker compose logs flotilla"; exit 1; fi
       sleep 1
     done
+    check_health test -e $IS_UP
     ;;
-  is-ready)
-    # The last one is for a container that isn't a node of the cluster, and so still has the volume.
-    [ -e $IS_UP ] || [ -e /run/flotilla/node/ready ] || [ -e "$AGENTS/$(cat /etc/hostname)/ready" ]
-    ;;
+  is-ready) check_health is_node_ready ;;
   prepare) has_rights && own_system ;;
   *) exec "$@" ;;
 esac
