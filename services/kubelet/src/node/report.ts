@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { type Clock, raceTimeout } from "@flotilla/base";
 import type { Runtime } from "../cri/runtime.ts";
 import type { NodeNetwork } from "./network.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
@@ -23,6 +23,11 @@ type Fixed = Pick<
  * each attempt to reach the API server.
  */
 const IMAGES_FRESH_MS = 10_000;
+/**
+ * How long a report waits for a new image list. A runtime that hangs must not hold up the report
+ * which says so.
+ */
+const IMAGES_WAIT_MS = 2000;
 
 /** Returns a function that collects the current inputs of the node's status. */
 export function createNodeReport(
@@ -31,18 +36,25 @@ export function createNodeReport(
 ): () => Promise<NodeReport> {
   let images: NodeReport["images"] = [];
   let listedMs = Number.NEGATIVE_INFINITY;
+  let isListing = false;
+
+  const refreshImages = async () => {
+    isListing = true;
+    // The Ready condition reports a runtime that is down.
+    images = await listImages(deps.runtime).catch(() => images);
+    listedMs = deps.clock.monotonic();
+    isListing = false;
+  };
 
   return async () => {
+    if (!isListing && deps.clock.monotonic() - listedMs >= IMAGES_FRESH_MS) {
+      await raceTimeout(deps.clock, IMAGES_WAIT_MS, refreshImages());
+    }
+
     const { name, version, supplementalGroupsPolicy, handlers, ...state } = deps.watch.state;
     const { problem, ...rest } = fixed();
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = deps.network.problem();
-
-    if (deps.clock.monotonic() - listedMs >= IMAGES_FRESH_MS) {
-      // The Ready condition reports a runtime that is down.
-      images = await listImages(deps.runtime).catch(() => images);
-      listedMs = deps.clock.monotonic();
-    }
 
     return {
       ...rest,
