@@ -11,6 +11,7 @@ const HEALTHY: HostFacts = {
   spec: { runtime: "process", nodes: defaultNodes(3, 3), network: DEFAULT_NETWORK, flags: {} },
   isRunning: false,
   isRoot: true,
+  hasContainerNodes: false,
   kernel: "6.12.0-amd64",
   binaries: new Set(KNOWN_BINARIES),
   sysctls: { "user.max_user_namespaces": "63000" },
@@ -30,6 +31,10 @@ const HEALTHY: HostFacts = {
 };
 
 const WSL = "5.10.16.3-microsoft-standard-WSL2";
+const NEW_IN_COMPOSE = {
+  hasContainerNodes: true,
+  spec: { ...HEALTHY.spec, nodes: defaultNodes(3, 0) },
+};
 const DENIED = { state: "failed", error: "unshare: Operation not permitted" } as const;
 const without = (...names: string[]) => ({
   binaries: new Set(KNOWN_BINARIES.filter((name) => !names.includes(name))),
@@ -237,6 +242,21 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
     /^warning memory: 500 MB available.*--control-planes 1/s,
   ],
   ["little memory next to a running cluster", { availableMemoryBytes: 500e6, isRunning: true }],
+  [
+    "under Compose, no memory for the workers that will join",
+    { ...NEW_IN_COMPOSE, availableMemoryBytes: 900e6 },
+    /^warning memory.*FLOTILLA_WORKERS=1.*Docker Desktop/s,
+  ],
+  [
+    "under Compose, no memory for the control plane",
+    { ...NEW_IN_COMPOSE, availableMemoryBytes: 500e6, kernel: WSL },
+    /^error memory.*FLOTILLA_CONTROL_PLANES=1.*wslconfig/s,
+  ],
+  [
+    "under Compose, a full disk",
+    { ...NEW_IN_COMPOSE, disk: { path: "/", freeBytes: 1e6 } },
+    /^error disk.*docker system df/s,
+  ],
   ["little disk space", { disk: { path: "/", freeBytes: 500e6 } }, /^warning disk/],
   ["a full disk", { disk: { path: "/", freeBytes: 1e6 } }, /^error disk.*--state-dir/s],
 ];

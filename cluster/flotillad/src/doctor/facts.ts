@@ -11,6 +11,8 @@ export interface HostFacts {
   /** Whether the cluster is running. A running cluster already holds its ports and its memory. */
   isRunning: boolean;
   isRoot: boolean;
+  /** Whether the nodes are the containers of a Compose project. The host is then Docker's. */
+  hasContainerNodes: boolean;
   /** The kernel's release, as `uname -r` prints it. */
   kernel: string;
   /** The names of the installed binaries, out of those in `binaries.ts`. */

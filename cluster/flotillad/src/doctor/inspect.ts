@@ -29,7 +29,8 @@ import {
 import { KERNEL_FEATURE_NAMES, PROBE_SCRIPT } from "./kernel-features.ts";
 import { probeNodes } from "./node-network.ts";
 
-interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docker"> {
+interface InspectOptions
+  extends Pick<HostFacts, "isRunning" | "isRoot" | "hasContainerNodes" | "docker"> {
   layout: Layout;
   spec: ClusterSpec;
   /** The directories with binaries, as in PATH. */
@@ -60,6 +61,7 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     spec,
     isRunning,
     isRoot,
+    hasContainerNodes: options.hasContainerNodes,
     kernel: release(),
     binaries: new Set(KNOWN_BINARIES.filter((name) => findBinary(name, path))),
     sysctls: Object.fromEntries(
