@@ -67,27 +67,34 @@ $isPiped = $MyInvocation.ExpectingInput
 if ($isPiped -and $command -eq 'image') {
   Stop-WithError 'PowerShell would pipe the image as text. Use a file: docker save -o workspace/image.tar IMAGE'
 }
-if ($command -eq 'down') {
+if ($command -eq 'down' -and "$args" -notmatch '--state-dir') {
   Stop-WithError 'the cluster is in Docker. Delete it, with its snapshots, with: docker compose down -v'
 }
 if ($command -eq 'up') {
-  if ($args.Count -gt 1) {
-    Stop-WithError 'the cluster in Docker takes its options from variables. See docs/guides/docker.md#variables'
+  foreach ($argument in $args) {
+    if ("$argument" -match '^--(blank|control-planes|from|runtime|upstream|api-port|services-port|node-ports)(=|$)') {
+      $variable = 'FLOTILLA_' + $Matches[1].ToUpperInvariant().Replace('-', '_')
+      Stop-WithError "in Docker, --$($Matches[1]) is the variable $variable in the file .env. See docs/guides/docker.md#variables"
+    }
   }
-  Invoke-Compose up --wait
-  if ($LASTEXITCODE) {
-    Invoke-Compose logs --no-log-prefix --tail 20 flotilla
-    exit 1
+  if ($args.Count -eq 1 -or !(Invoke-Compose ps --quiet flotilla)) {
+    Invoke-Compose up --wait
+    if ($LASTEXITCODE) {
+      Invoke-Compose logs --no-log-prefix --tail 20 flotilla
+      exit 1
+    }
   }
-  "The cluster is up. Its dashboard is at $(Invoke-Compose exec -T flotilla flotilla open --print)"
-  'Next, try: ./flotilla status'
-  exit 0
+  if ($args.Count -eq 1) {
+    "The cluster is up. Its dashboard is at $(Invoke-Compose exec -T flotilla flotilla open --print)"
+    'Next, try: ./flotilla status'
+    exit 0
+  }
 }
 
 $container = Invoke-Compose ps --quiet flotilla
 if ($LASTEXITCODE) { exit $LASTEXITCODE }
 if (!$container) {
-  Stop-WithError "all commands, even --help, run in the cluster's container. Start it with: ./flotilla up"
+  Stop-WithError "this command runs in the cluster's container. Start it with: docker compose up --wait"
 }
 
 $here = Get-FullPath . $PWD.ProviderPath
@@ -101,8 +108,11 @@ if (Test-Within $here $workspace) { $directory += $here.Substring($workspace.Len
 $translated = @(foreach ($argument in $args) { $argument -join ',' })
 if ($command -notin 'ssh', 'etcdctl') {
   $translated = @()
+  $isForPod = $false
   foreach ($text in @(foreach ($argument in $args) { Expand-Argument $argument })) {
-    $translated += if ($text -match '^(--[^=]*=)(.*)$') { $Matches[1] + (Convert-Argument $Matches[2]) }
+    if ($text -eq '--') { $isForPod = $true }
+    $translated += if ($isForPod) { $text }
+    elseif ($text -match '^(--[^=]*=)(.*)$') { $Matches[1] + (Convert-Argument $Matches[2]) }
     else { Convert-Argument $text }
   }
   if ($translated -like '*/opt/flotilla/examples*') {
@@ -114,6 +124,7 @@ if ($command -notin 'ssh', 'etcdctl') {
 
 $isTerminal = !($isPiped -or [Console]::IsInputRedirected -or [Console]::IsOutputRedirected)
 $flags = if ($isTerminal) { '-it' } else { '-i' }
-$exec = @('exec', $flags, "--workdir=$directory", $container, 'flotilla') + $translated
+if ($command -notin 'kubectl', 'helm') { $translated = @('flotilla') + $translated }
+$exec = @('exec', $flags, '--env=FLOTILLA_LAUNCHER=./flotilla', "--workdir=$directory", $container) + $translated
 if ($isPiped) { $input | docker @exec } else { docker @exec }
 exit $LASTEXITCODE

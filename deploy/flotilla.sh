@@ -7,6 +7,8 @@ if [ -n "${FLOTILLA_PROJECT:-}" ]; then
   FLOTILLA_COMMAND="docker compose -p $FLOTILLA_PROJECT exec flotilla flotilla"
   FLOTILLA_REMOVAL="docker compose -p $FLOTILLA_PROJECT down -v"
 fi
+# In a clone, ./flotilla sets this to its own name.
+FLOTILLA_COMMAND=${FLOTILLA_LAUNCHER:-${FLOTILLA_COMMAND:-}}
 case $(cat "/proc/$PPID/comm" 2>/dev/null) in
   # It was called from outside, which leaves no parent in the container's process namespace, or its output goes to Docker's log.
   '' | containerd-shim* | runc* | docker-init | start.sh) FLOTILLA_COMMAND=${FLOTILLA_COMMAND:-docker exec -it $container flotilla} ;;

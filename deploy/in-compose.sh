@@ -5,6 +5,7 @@ set -eu
 unset CDPATH
 root=$(cd "$(dirname "$0")/.." && pwd -P)
 here=$(pwd -P)
+launcher=${FLOTILLA_COMMAND:-./flotilla} # as the user has typed it
 
 fail() {
   echo "error: $1" >&2
@@ -51,16 +52,29 @@ command -v docker >/dev/null || fail "Flotilla needs either Docker, or Node.js o
 command=${1:-}
 case $command in
   up)
-    [ $# = 1 ] || fail "the cluster in Docker takes its options from variables. See docs/guides/docker.md#variables"
-    compose up --wait || { compose logs --no-log-prefix --tail 20 flotilla; exit 1; }
-    echo "The cluster is up. Its dashboard is at $(compose exec -T flotilla flotilla open --print)"
-    echo "Next, try: ./flotilla status"
-    exit ;;
-  down) fail "the cluster is in Docker. Delete it, with its snapshots, with: docker compose down -v" ;;
+    # These options only apply to a new cluster, or to ports that Compose must publish.
+    for argument; do
+      case ${argument%%=*} in --blank | --control-planes | --from | --runtime | --upstream | --api-port | --services-port | --node-ports)
+        variable=FLOTILLA_$(echo "${argument%%=*}" | cut -c 3- | tr a-z- A-Z_)
+        fail "in Docker, ${argument%%=*} is the variable $variable in the file .env. See docs/guides/docker.md#variables" ;;
+      esac
+    done
+    if [ $# = 1 ] || [ -z "$(compose ps --quiet flotilla)" ]; then
+      compose up --wait || { compose logs --no-log-prefix --tail 20 flotilla; exit 1; }
+    fi
+    # Other options change the running cluster, below.
+    if [ $# = 1 ]; then
+      echo "The cluster is up. Its dashboard is at $(compose exec -T flotilla flotilla open --print)"
+      echo "Next, try: $launcher status"
+      exit
+    fi ;;
+  down)
+    # --state-dir selects a temporary cluster that `check` has kept.
+    case $* in *--state-dir*) ;; *) fail "the cluster is in Docker. Delete it, with its snapshots, with: docker compose down -v" ;; esac ;;
 esac
 
 container=$(compose ps --quiet flotilla)
-[ -n "$container" ] || fail "all commands, even --help, run in the cluster's container. Start it with: ./flotilla up"
+[ -n "$container" ] || fail "this command runs in the cluster's container. Start it with: docker compose up --wait"
 
 workspace=$(docker exec "$container" sh -c 'echo "$FLOTILLA_HOST_WORKSPACE"') || fail "the cluster's container doesn't respond. $workspace"
 workspace=$(cd "$root" && resolve "$workspace")
@@ -69,8 +83,13 @@ case $here/ in "$workspace"/*) directory=/workspace${here#"$workspace"} ;; esac
 
 # The arguments of these two commands are meant for a node and for etcd.
 case $command in ssh | etcdctl) ;; *)
+  is_for_pod=
   for argument; do
     shift
+    # What follows the -- of `kubectl exec` or `kubectl run` is meant for a pod.
+    if [ "$argument" = -- ]; then is_for_pod=yes; fi
+    if [ "$is_for_pod" ]; then set -- "$@" "$argument"; continue; fi
+
     case $argument in
       --*=*) translated=${argument%%=*}=$(translate "${argument#*=}") ;;
       *) translated=$(translate "$argument") ;;
@@ -87,4 +106,5 @@ esac
 
 flags=-i
 if [ -t 0 ] && [ -t 1 ]; then flags=-it; fi
-exec docker exec $flags --workdir="$directory" "$container" flotilla "$@"
+case $command in kubectl | helm) ;; *) set -- flotilla "$@" ;; esac
+exec docker exec $flags --env=FLOTILLA_LAUNCHER="$launcher" --workdir="$directory" "$container" "$@"

@@ -1,3 +1,4 @@
+import { replaceHintsForCompose } from "@flotilla/cluster-client/container-hints.ts";
 import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { createTerminalLogger } from "@flotilla/process/terminal.ts";
@@ -15,8 +16,11 @@ export function createContext({
   signal = new AbortController().signal,
 }: ContextOptions): Context {
   const selected = { flags: [] };
-  const rewrite = (text: string) =>
-    addComposeProject(rewriteHints(text, hostEnv.command, selected.flags), hostEnv.removal);
+  const rewrite = (text: string) => {
+    const { command, removal } = hostEnv;
+    const possible = replaceHintsForCompose(text, removal);
+    return addComposeProject(rewriteHints(possible, command, selected.flags), removal);
+  };
 
   const context: Context = {
     hostEnv,

@@ -20,7 +20,7 @@ case $* in
   *FLOTILLA_HOST_WORKSPACE*) echo ./workspace ;;
   *" rm "*) echo removed >&2 ;;
   cp*) echo "copied to $3" >&2 ;;
-  *) shift 2; printf '[%s]' "$@"; exit 3 ;;
+  *) shift 3; printf '[%s]' "$@"; exit 3 ;;
 esac`;
 
 const FILES = {
@@ -103,7 +103,25 @@ for (const { name, command, skip } of SHELLS) {
 
     test("up starts the Compose cluster, and prints the dashboard's address", () => {
       assert.match(flotilla(["up"]).stdout, /^compose up --wait\n.*at http:\/\/localhost:7069\//);
-      assert.match(flotilla(["up", "--workers=1"]).stderr, /takes its options from variables/);
+    });
+
+    test("up passes options on to the running cluster, or names their variable", () => {
+      assert.equal(
+        flotilla(["up", "--failover", "fast"]).stdout,
+        "[--workdir=/workspace][c1][flotilla][up][--failover][fast]",
+      );
+      assert.match(flotilla(["up", "--control-planes=1"]).stderr, /FLOTILLA_CONTROL_PLANES in/);
+    });
+
+    test("it runs the container's kubectl, and leaves a pod's command as it is", () => {
+      assert.equal(
+        flotilla(["kubectl", "apply", "-f", "examples/check/web.yaml"]).stdout,
+        "[--workdir=/workspace][c1][kubectl][apply][-f][/opt/flotilla/examples/check/web.yaml]",
+      );
+      assert.match(
+        flotilla(["kubectl", "exec", "web", "--", "ls", ".."]).stdout,
+        /\[ls\]\[\.\.\]$/,
+      );
     });
   });
 }

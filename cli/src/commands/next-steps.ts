@@ -1,3 +1,4 @@
+import { kubectlCommand } from "@flotilla/cluster-client/container-hints.ts";
 import { KUBEADM_CONFIG_FILE } from "@flotilla/cluster-spec/kubeadm-node.ts";
 import type { KubeconfigReply } from "@flotilla/rpc/control";
 
@@ -36,7 +37,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
     isFederation,
   } = started;
   const flag = selectionFlags.map((each) => ` ${each}`).join("");
-  const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
+  const kubectl = kubectlCommand({ command, removal });
   // A TTY would change the line endings.
   const saveKubeconfig = `  ${command.replace(/compose( -p \S+)? exec/, "$& -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
   const selectContext = `  ${kubectl} config use-context ${kubeconfig.context}      # kubectl doesn't use this cluster now`;

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { containerCommands, formatFileHint } from "./container-hints.ts";
+import {
+  containerCommands,
+  formatFileHint,
+  kubectlCommand,
+  replaceHintsForCompose,
+} from "./container-hints.ts";
 
 test("outside of the container, hints use docker to open a shell and copy files", () => {
   assert.deepEqual(
@@ -23,6 +28,17 @@ test("outside of the container, hints use docker to open a shell and copy files"
       copy: "docker cp 1f2e:/a/b .",
     },
   );
+});
+
+test("hints for users of ./flotilla use it for kubectl, and Compose for the rest", () => {
+  const hostEnv = { command: "./flotilla", removal: "docker compose -p shop down -v" };
+  assert.equal(kubectlCommand(hostEnv), "./flotilla kubectl");
+  assert.equal(kubectlCommand({ ...hostEnv, command: "flotilla" }), "kubectl");
+  assert.equal(kubectlCommand({ command: "./flotilla" }), "kubectl");
+  assert.deepEqual(containerCommands(hostEnv, "/a"), {
+    shell: "docker compose -p shop exec flotilla bash",
+    copy: "docker compose -p shop cp flotilla:/a .",
+  });
 });
 
 test("outside of a pod, hints use kubectl", () => {
@@ -65,4 +81,17 @@ test("a file in the workspace has a path on the host, and any other must be copi
     /docker compose -p b cp flotilla:\/workspace2 \.$/m,
   );
   assert.equal(formatFileHint({ command: "./flotilla" }, "/workspace/reports"), "");
+});
+
+test("under Compose, no hint creates a second cluster or deletes the only one", () => {
+  const replace = (hint: string) =>
+    replaceHintsForCompose(`run: ${hint}`, "docker compose down -v");
+  assert.match(replace("flotilla up --name drills --workers 3"), /^run: another Compose project/);
+  assert.match(replace("flotilla up --name fleet --federation"), /^run: docker run/);
+  assert.equal(replace("flotilla down --name flotilla"), "run: docker compose down -v");
+
+  for (const hint of ["flotilla up --name flotilla", "flotilla down --name check-4wq2z"]) {
+    assert.equal(replace(hint), `run: ${hint}`);
+  }
+  assert.equal(replaceHintsForCompose("run: flotilla down", undefined), "run: flotilla down");
 });

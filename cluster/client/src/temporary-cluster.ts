@@ -19,6 +19,7 @@ import { tryLock } from "@flotilla/process/file-lock.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { ControlService } from "@flotilla/rpc/control";
 import { display } from "./command-context.ts";
+import { kubectlCommand } from "./container-hints.ts";
 import type { Context } from "./context.ts";
 import type { Control } from "./control.ts";
 import { connectDaemon, removeAfterExit, runRemoval } from "./daemon.ts";
@@ -256,8 +257,7 @@ async function remove(context: Context, settings: Settings): Promise<boolean> {
 
 function describeKept(context: Context, settings: Settings): string {
   const { adminKubeconfig } = clusterLayout(settings.stateDir);
-  const { command, removal } = context.hostEnv;
-  const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
+  const kubectl = kubectlCommand(context.hostEnv);
   return [
     `The temporary cluster ${settings.name} was kept. To inspect it, run`,
     `  ${kubectl} --kubeconfig ${shellQuote(adminKubeconfig)} get pods -A`,

@@ -1,5 +1,8 @@
 import { findBug } from "@flotilla/base";
-import { containerCommands } from "@flotilla/cluster-client/container-hints.ts";
+import {
+  containerCommands,
+  replaceHintsForCompose,
+} from "@flotilla/cluster-client/container-hints.ts";
 import type { Context } from "@flotilla/cluster-client/context.ts";
 import { describeError } from "@flotilla/process/terminal.ts";
 import { COMMANDS } from "./commands/index.ts";
@@ -61,7 +64,9 @@ export async function runLab(context: Context, options: LabOptions): Promise<num
       printErr(`flotilla: ${describeError(error)}\n`);
     } else {
       const message = LabError.formatMessage(error, config.language);
-      new Screen(config, printErr).printMarkdown(`flotilla: ${message}`);
+      // `printErr` wouldn't recognize a command after the screen has wrapped it.
+      const advice = replaceHintsForCompose(message, hostEnv.removal);
+      new Screen(config, printErr).printMarkdown(`flotilla: ${advice}`);
     }
     return 1;
   } finally {
