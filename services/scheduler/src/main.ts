@@ -98,10 +98,7 @@ await runMain(
 );
 
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
-  const plugins = [
-    ...DEFAULT_PLUGINS,
-    ...(await Promise.all(flags["plugin-files"].map(loadPlugin))),
-  ];
+  const plugins = [...DEFAULT_PLUGINS, ...flags["plugin-files"].map(loadPlugin)];
   const configuration =
     flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;

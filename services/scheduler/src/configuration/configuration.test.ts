@@ -115,15 +115,15 @@ test("fields that would have no effect are rejected, and the error names their p
   );
 });
 
-test("the plugin and the configuration in examples/ work together", async () => {
+test("the plugin and the configuration in examples/ work together", () => {
   const dir = new URL("../../../../examples/scheduler-plugin/", import.meta.url).pathname;
-  const own = await loadPlugin(`${dir}cool-nodes.ts`);
+  const own = loadPlugin(`${dir}cool-nodes.ts`);
   const text = readFileSync(`${dir}packer.yaml`, "utf8");
   const { profiles } = readConfiguration(text, [...DEFAULT_PLUGINS, own]);
   assert.equal(profiles[0]!.plugins.find(({ plugin }) => plugin.name === "CoolNodes")?.weight, 5);
-  await assert.rejects(loadPlugin(`${dir}packer.yaml`), /cannot be loaded/);
-  await assert.rejects(
-    loadPlugin(new URL("./read.ts", import.meta.url).pathname),
+  assert.throws(() => loadPlugin(`${dir}packer.yaml`), /cannot be loaded/);
+  assert.throws(
+    () => loadPlugin(new URL("./read.ts", import.meta.url).pathname),
     /the default export is not a plugin/,
   );
 });

@@ -1,5 +1,5 @@
+import { createRequire } from "node:module";
 import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { WeightedPlugins } from "../configuration/profile.ts";
 import type { Plugin } from "../plugin.ts";
 
@@ -8,8 +8,8 @@ import type { Plugin } from "../plugin.ts";
  * weight 1 unless a profile sets another.
  * @throws Error if the file can't be imported or exports no valid plugin
  */
-export async function loadPlugin(path: string): Promise<WeightedPlugins[number]> {
-  const plugin = await read(path);
+export function loadPlugin(path: string): WeightedPlugins[number] {
+  const plugin = read(path);
   const { name, retryOn, begin } = plugin ?? {};
   if (
     typeof name !== "string" ||
@@ -24,9 +24,11 @@ export async function loadPlugin(path: string): Promise<WeightedPlugins[number]>
   return { plugin: plugin as Plugin, weight: 1 };
 }
 
-async function read(path: string): Promise<Partial<Plugin> | undefined> {
+function read(path: string): Partial<Plugin> | undefined {
   try {
-    return (await import(pathToFileURL(resolve(path)).href)).default;
+    // A bundle runs as a script with a code cache, in which import() doesn't work.
+    const file = resolve(path);
+    return createRequire(file)(file).default;
   } catch (error) {
     throw new Error(`the plugin file ${path} cannot be loaded: ${(error as Error).message}`, {
       cause: error,
