@@ -68,6 +68,18 @@ test("docs/README.md links to every page in docs/", () => {
   assert.deepEqual(missing, []);
 });
 
+test("a guide whose commands need more than Docker Compose says what to do with only Docker", () => {
+  const isForContributors = /\/(adding-a-fault|development|releasing|test-suites)\.md$/;
+  const needsMore =
+    /^(npx |npm (start|install|run build)|sudo \.\/flotilla)|\(npx |^(\.\/)?flotilla up .*--(cloud|federation|hollow-nodes|config)/m;
+
+  const unexplained = [...documents]
+    .filter(([path]) => path.startsWith("docs/guides/") && !isForContributors.test(path))
+    .filter(([, text]) => needsMore.test(text) && !text.includes("](only-docker.md"))
+    .map(([path]) => path);
+  assert.deepEqual(unexplained, [], "link to docs/guides/only-docker.md");
+});
+
 test("full, abbreviated and wildcard paths are resolved, and missing ones are reported", () => {
   const known = new Set([
     "packages",
