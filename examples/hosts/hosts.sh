@@ -243,7 +243,7 @@ case $command in
     [ $# -gt 0 ] || set -- env "PS1=$name# " sh
     # The command is `flotilla` on all hosts, also in what it prints.
     PATH=$PATH:$install
-    unset FLOTILLA_PROJECT
+    unset FLOTILLA_PROJECT FLOTILLA_LAUNCHER
     export FLOTILLA_COMMAND=flotilla HOME=$HOST_HOME
     inside "$name" sh -c 'cd "$0" 2>/dev/null || cd /; exec "$@"' "$PWD" "$@"
     ;;
