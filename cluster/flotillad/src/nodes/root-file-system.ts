@@ -97,9 +97,19 @@ export function describeRoot(context: NodeContext): RootFileSystem {
     links: { ...links, ...LINKS },
     volatileDirectories: [FLOTILLA_PATHS.run, FLOTILLA_PATHS.installation],
     temporaryDirectories: spec.dockerInNodes ? [DOCKER_PATHS.state] : [],
-    writableCgroup: layout.cgroup,
+    writableCgroup: getWritableCgroup(context),
     toolsSocket: getToolsSocket(layout.nodeTools(node.name)),
   };
+}
+
+/**
+ * Returns the cgroup that a node can change, or "" for all that it sees. With cgroup v2, runc refuses
+ * to cross a mount below /sys/fs/cgroup. A node with its own Docker engine is a container, so the
+ * root that it sees is its own cgroup.
+ */
+function getWritableCgroup({ spec, layout }: NodeContext): string {
+  const isV2 = existsSync("/sys/fs/cgroup/cgroup.controllers");
+  return spec.dockerInNodes && isV2 ? "" : layout.cgroup;
 }
 
 /** Creates the directories of the cluster that a node mounts. */
