@@ -32,7 +32,8 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
     assert.equal(code, 0, stdout + stderr);
     return stdout;
   }
-  const onFirstNode = (script: string) => flotilla("ssh", started().nodes[0], `set -e; ${script}`);
+  const onNode = (node: string, script: string) => flotilla("ssh", node, "sh", "-ec", script);
+  const onFirstNode = (script: string) => onNode(started().nodes[0], script);
 
   async function createPod(name: string, nodeName: string, container: object): Promise<void> {
     const containers = [{ name, image: BASE_IMAGE, ...container }];
@@ -98,7 +99,7 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
 
     test("the engine loses its copy of an image that the cluster has removed", async () => {
       const there = started().nodes[1];
-      const listCopies = () => flotilla("ssh", there, "docker images --format {{.Repository}}");
+      const listCopies = () => onNode(there, "docker images --format {{.Repository}}");
       const image = await kubectl("get", "pod/there", "-o=jsonpath={.spec.containers[0].image}");
       await flotilla("image", "prune");
       assert.ok((await flotilla("image", "ls")).includes(image), "a pod still uses it");
