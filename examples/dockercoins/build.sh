@@ -1,7 +1,8 @@
 #!/bin/sh
-# Builds DockerCoins from what is on this host: no registry, no base image from anywhere.
-#   build.sh               root file systems in dist/rootfs, and Docker images dockercoins/*:$TAG
-#   build.sh --no-docker   root file systems alone, for the process runtime
+# Builds DockerCoins from this host's node and redis-server, so it needs no registry.
+#   build.sh               builds the Docker images dockercoins/*:$TAG
+#   build.sh --base        only builds their base image, for `docker compose build`
+#   build.sh --no-docker   writes root file systems to dist/rootfs, for the process runtime
 # TAG (v0.1) is the images' tag, NODE_BINARY the node binary (the repository's own), and OUT the directory that is used instead of dist.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -10,8 +11,7 @@ out=${OUT:-$here/dist}
 TAG=${TAG:-v0.1}
 NODE=${NODE_BINARY:-$(echo "$repository"/node_modules/node-linux-*/bin/node)} # npm sets NODE to its own node, which may be too old
 [ -x "$NODE" ] || NODE=$(command -v node)
-with_docker=yes
-[ "${1:-}" = --no-docker ] && with_docker=no
+mode=${1:-}
 
 # copy_with_libraries ROOT BINARY NAME: the binary as /bin/NAME, and every library it loads, where the loader looks.
 copy_with_libraries() {
@@ -33,45 +33,37 @@ copy_with_libraries() {
   done
 }
 
-base_files() {
-  mkdir -p "$1/etc" "$1/tmp" "$1/proc" "$1/sys" "$1/dev" "$1/var/run"
-  chmod 1777 "$1/tmp"
-  echo 'root:x:0:0:root:/:/bin/sh' > "$1/etc/passwd"
-  echo 'root:x:0:' > "$1/etc/group"
-  echo 'hosts: files dns' > "$1/etc/nsswitch.conf"
-}
-
 rm -rf "$out/rootfs" "$out/base"
-mkdir -p "$out/rootfs" "$out/base"
-
 base=$out/base/rootfs
-base_files "$base"
+mkdir -p "$base/etc" "$base/tmp" "$base/proc" "$base/sys" "$base/dev" "$base/var/run"
+chmod 1777 "$base/tmp"
+echo 'root:x:0:0:root:/:/bin/sh' > "$base/etc/passwd"
+echo 'root:x:0:' > "$base/etc/group"
+echo 'hosts: files dns' > "$base/etc/nsswitch.conf"
 copy_with_libraries "$base" "$NODE" node
-
-for service in rng hasher worker webui; do
-  rm -rf "${out:?}/$service"
-  "$NODE" --no-warnings "$here/strip-types.mjs" "$service" "$out/$service"
-  # Hard links: four root file systems, one node on disk.
-  cp -al "$base" "$out/rootfs/$service"
-  cp -R "$out/$service" "$out/rootfs/$service/app"
-done
-
 redis=$(sh "$here/find-redis.sh" "$out/redis-packages")
-base_files "$out/rootfs/redis"
-cp "$here/redis/redis.conf" "$out/rootfs/redis/etc/redis.conf"
-LD_LIBRARY_PATH=$(ls -d "${redis%/usr/bin/*}"/usr/lib/*-linux-gnu 2>/dev/null || true) copy_with_libraries "$out/rootfs/redis" "$redis" redis-server
+LD_LIBRARY_PATH=$(ls -d "${redis%/usr/bin/*}"/usr/lib/*-linux-gnu 2>/dev/null || true) copy_with_libraries "$base" "$redis" redis-server
 
-[ $with_docker = yes ] || { echo "root file systems are in $out/rootfs"; exit 0; }
-command -v docker >/dev/null || { echo "build.sh: docker is not there; for the process runtime: build.sh --no-docker" >&2; exit 1; }
+if [ "$mode" = --no-docker ]; then
+  mkdir "$out/rootfs"
+  # With hard links, the binaries are only on disk once.
+  for service in redis rng hasher worker webui; do cp -al "$base" "$out/rootfs/$service"; done
+  cp "$here/redis/redis.conf" "$out/rootfs/redis/etc"
+  for service in rng hasher worker webui; do
+    mkdir "$out/rootfs/$service/app"
+    cp -R "$here/shared" "$here/$service" "$out/rootfs/$service/app"
+  done
+  echo "root file systems are in $out/rootfs"
+  exit
+fi
 
-pack() { tar -C "$1" --numeric-owner --owner=0 --group=0 --sort=name --mtime=@0 -cf "$2" .; }
-pack "$base" "$out/base/rootfs.tar"
-mkdir -p "$out/redis" && pack "$out/rootfs/redis" "$out/redis/rootfs.tar"
-mkdir -p "$out/context" && ln -f "$out/base/rootfs.tar" "$out/context/rootfs.tar"
-docker build -q -t "dockercoins/base:$TAG" -f "$here/base/Dockerfile" "$out/context"
-docker build -q -t "dockercoins/redis:$TAG" -f "$here/redis/Dockerfile" "$out/redis"
-for service in rng hasher worker webui; do
-  docker build -q -t "dockercoins/$service:$TAG" --build-arg "BASE=dockercoins/base:$TAG" -f "$here/$service/Dockerfile" "$out/$service"
+command -v docker >/dev/null || { echo "build.sh: docker not found. For the process runtime, run build.sh --no-docker" >&2; exit 1; }
+docker build -q -t dockercoins-base -f "$here/base/Dockerfile" "$out/base"
+rm -rf "$out/base"
+echo "built dockercoins-base"
+[ "$mode" != --base ] || exit 0
+
+for service in redis rng hasher worker webui; do
+  docker build -q -t "dockercoins/$service:$TAG" -f "$here/$service/Dockerfile" "$here"
 done
-rm -f "$out/base/rootfs.tar" "$out/redis/rootfs.tar" "$out/context/rootfs.tar"
 echo "built dockercoins/{redis,rng,hasher,worker,webui}:$TAG"

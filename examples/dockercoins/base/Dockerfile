@@ -1,4 +1,4 @@
-# Node and the libraries it needs, gathered from this host by ../build.sh: no registry involved.
+# The base of all five images: node and redis-server, which ../build.sh copies from the host.
 FROM scratch
-ADD rootfs.tar /
+COPY rootfs /
 ENV PATH=/bin NODE_ENV=production

@@ -1,6 +1,5 @@
-# Built by ../build.sh; the context is dist/hasher.
-ARG BASE=dockercoins/base:v0.1
-FROM $BASE
-COPY . /app
+FROM dockercoins-base
+COPY shared /app/shared
+COPY hasher /app/hasher
 EXPOSE 80
-CMD ["/bin/node", "/app/hasher.mjs"]
+CMD ["node", "/app/hasher/hasher.ts"]

@@ -1,6 +1,4 @@
-# Debian's redis-server and its libraries, gathered by ../build.sh; the context is dist/redis.
-FROM scratch
-ADD rootfs.tar /
-ENV PATH=/bin
+FROM dockercoins-base
+COPY redis/redis.conf /etc/redis.conf
 EXPOSE 6379
-CMD ["/bin/redis-server", "/etc/redis.conf"]
+CMD ["redis-server", "/etc/redis.conf"]

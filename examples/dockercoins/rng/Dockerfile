@@ -1,6 +1,5 @@
-# Built by ../build.sh; the context is dist/rng.
-ARG BASE=dockercoins/base:v0.1
-FROM $BASE
-COPY . /app
+FROM dockercoins-base
+COPY shared /app/shared
+COPY rng /app/rng
 EXPOSE 80
-CMD ["/bin/node", "/app/rng.mjs"]
+CMD ["node", "/app/rng/rng.ts"]

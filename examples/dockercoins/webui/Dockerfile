@@ -1,6 +1,5 @@
-# Built by ../build.sh; the context is dist/webui.
-ARG BASE=dockercoins/base:v0.1
-FROM $BASE
-COPY . /app
+FROM dockercoins-base
+COPY shared /app/shared
+COPY webui /app/webui
 EXPOSE 80
-CMD ["/bin/node", "/app/webui.mjs"]
+CMD ["node", "/app/webui/webui.ts"]

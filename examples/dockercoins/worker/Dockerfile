@@ -1,5 +1,4 @@
-# Built by ../build.sh; the context is dist/worker.
-ARG BASE=dockercoins/base:v0.1
-FROM $BASE
-COPY . /app
-CMD ["/bin/node", "/app/worker.mjs"]
+FROM dockercoins-base
+COPY shared /app/shared
+COPY worker /app/worker
+CMD ["node", "/app/worker/worker.ts"]

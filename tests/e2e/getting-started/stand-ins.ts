@@ -51,7 +51,7 @@ export async function buildStandIns(dir: string): Promise<StandIn[]> {
   const service = (name: string, tag = "latest"): StandIn => ({
     name: `dockercoins/${name}:${tag}`,
     rootfs: join(coins, "rootfs", name),
-    command: ["/bin/node", `/app/${name}.mjs`],
+    command: ["/bin/node", `/app/${name}/${name}.ts`],
   });
 
   const rootfs = busybox();

@@ -106,7 +106,7 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
       ...command.flatMap((c) => ["--cmd", c]),
     ]);
   for (const name of ["rng", "hasher", "worker", "webui"]) {
-    await add(name, "/bin/node", `/app/${name}.mjs`);
+    await add(name, "/bin/node", `/app/${name}/${name}.ts`);
   }
   await add("redis", "/bin/redis-server", "/etc/redis.conf");
 

@@ -174,7 +174,7 @@ async function buildDockercoinsImages(destination: Destination, deps: ImageDeps)
     const cmd =
       name === "redis"
         ? ["/bin/redis-server", "/etc/redis.conf"]
-        : ["/bin/node", `/app/${name}.mjs`];
+        : ["/bin/node", `/app/${name}/${name}.ts`];
     await addRootfs(
       destination,
       deps,
