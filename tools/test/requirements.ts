@@ -82,6 +82,12 @@ const REQUIREMENTS = {
       nano: has("nano"),
     },
   },
+  // The nodes of that image only have these two if the host has them.
+  sudo: { packages: { sudo: has("sudo") } },
+  "compose-plugin": {
+    isMet: () => spawnSync("docker", ["compose", "version"]).status === 0,
+    remedy: "install Docker Compose 2 or later, so that `docker compose version` works",
+  },
   registry: {
     provide: installRegistry,
     isMet: has("docker-registry"),

@@ -1,6 +1,6 @@
 // Types the commands of docs/guides/workshop.md under Docker Compose, and checks what it says about
 // them.
-// Requires: docker, image-tools, curl
+// Requires: docker, image-tools, curl, sudo, compose-plugin
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
