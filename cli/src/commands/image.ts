@@ -17,7 +17,9 @@ export function imageCommands(program: Command, context: Context): void {
   const image = program.command("image").summary("Manage the cluster's images");
 
   common(image.command("add <image>"))
-    .summary("add a directory or tar archive as an image, except for the host's Docker and containerd")
+    .summary(
+      "add a directory or tar archive as an image, except for the host's Docker and containerd",
+    )
     .requiredOption(
       "--path <path>",
       "root filesystem: a directory or a tar archive, which is copied",
@@ -48,9 +50,7 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("pull <image>"))
-    .summary(
-      "pull an image into the cluster's runtime, which may be this host's Docker",
-    )
+    .summary("pull an image into the cluster's runtime, which may be this host's Docker")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         const endpoint = await findDockerEndpoint(control);
