@@ -8,6 +8,12 @@ import { Channel, Code, RpcError } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import { Command } from "commander";
 
+/**
+ * The script that starts bash, for its line editing, if the node has it. bash saves no history,
+ * because snapshots would count that as a change of the node's files.
+ */
+const INTERACTIVE_SHELL = "command -v bash >/dev/null && HISTFILE= exec bash --norc; exec /bin/sh";
+
 /** Adds the commands that run a process on a node: etcdctl and ssh. */
 export function nodeExecCommands(program: Command, context: Context): void {
   program
@@ -106,10 +112,10 @@ async function runOnNode(
   { clock, hostEnv }: Context,
 ): Promise<number> {
   const { stdin, stdout, stderr } = process;
-  const command =
-    argv.length === 0 ? ["/bin/sh"] : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
   const size = () => ({ columns: stdout.columns, rows: stdout.rows });
   const terminal = stdin.isTTY && stdout.isTTY ? size() : undefined;
+  const shell = terminal ? ["/bin/sh", "-c", INTERACTIVE_SHELL] : ["/bin/sh"];
+  const command = argv.length === 0 ? shell : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
 
   const channel = new Channel(`unix://${agentSocket}`, { clock });
   const streams = {
