@@ -58,7 +58,7 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
   const override = join(dir, "override.yml");
   writeFileSync(override, JSON.stringify({ services: { flotilla: { volumes } } }));
   const HTTPS_PROXY = `http://${host}:${(proxy.address() as AddressInfo).port}`;
-  await startCluster({ HTTPS_PROXY, FLOTILLA_WORKERS: "1" }, [override]);
+  const cluster = await startCluster({ HTTPS_PROXY, FLOTILLA_WORKERS: "1" }, [override]);
 
   await kubectl("run", "sleeper", "--image=sleeper:1");
   await kubectl(
@@ -69,4 +69,8 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
     "--request-timeout=0",
   );
   assert.deepEqual([...targets], [`${MIRROR}:443`]);
+
+  // The name of the mirror only resolves at the proxy, so the node's own engine uses that too.
+  const pull = ["docker", "pull", `${MIRROR}/library/sleeper:1`];
+  assert.match(await cluster.flotilla("ssh", "worker1", ...pull), /Downloaded newer image/);
 });

@@ -41,6 +41,10 @@ const CERTIFICATES = "certs";
 export function formatDockerFiles({ layout, node }: NodeContext): Record<string, string> {
   const daemon = {
     pidfile: join(DOCKER_PATHS.state, "docker.pid"),
+    // Docker's default ranges would hide the networks of the user's own engine from the node and its
+    // pods, including the host's address 172.17.0.1. These are reserved for tests (RFC 2544).
+    bip: "198.19.128.1/24",
+    "default-address-pools": [{ base: "198.19.144.0/20", size: 24 }],
     // A node can only write to the cgroups of its cluster.
     "cgroup-parent": `/${nodeCgroup(layout, node)}/docker`,
     // The CRI adapter loads images in a way that containerd's image store doesn't support.
