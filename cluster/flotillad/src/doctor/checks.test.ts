@@ -35,6 +35,16 @@ const NEW_IN_COMPOSE = {
   hasContainerNodes: true,
   spec: { ...HEALTHY.spec, nodes: defaultNodes(3, 0) },
 };
+const WITH_ENGINES = {
+  spec: { ...HEALTHY.spec, runtime: "docker", dockerInNodes: true },
+  binaries: new Set([
+    ...HEALTHY.binaries,
+    "dockerd",
+    "containerd",
+    "containerd-shim-runc-v2",
+    "runc",
+  ]),
+} as const;
 const DENIED = { state: "failed", error: "unshare: Operation not permitted" } as const;
 const without = (...names: string[]) => ({
   binaries: new Set(KNOWN_BINARIES.filter((name) => !names.includes(name))),
@@ -193,6 +203,18 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
     docker({ sharesKernel: false }),
     /^error docker.*virtual machine.*docker context use default/s,
   ],
+  ["Docker in the nodes", WITH_ENGINES],
+  [
+    "Docker in the nodes, from an image without it",
+    { ...WITH_ENGINES, ...without("dockerd") },
+    /^error docker: this image has no dockerd.*FLOTILLA_RUNTIME=process/s,
+  ],
+  [
+    "Docker in the nodes, on a kernel without iptables' matches",
+    { ...WITH_ENGINES, ...lacking("dockerNetworks") },
+    /^error docker.*addrtype.*modprobe/s,
+  ],
+  ["a kernel without iptables' matches, which only Docker needs", lacking("dockerNetworks")],
   ["rootless Docker", docker({ isRootless: true }), /^error docker.*is rootless/],
   ["Docker without root", { ...docker({}), isRoot: false }, /^error docker: only root/],
   [
