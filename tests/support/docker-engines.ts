@@ -110,6 +110,19 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
       await eventually("it is gone", async () => !/built/.test(await listCopies()), timeoutMs);
     });
 
+    test("a pod returns after the engine has lost all its data, and its old address is released", async () => {
+      const getAddress = () => kubectl("get", "pod/sleeper", "-o=jsonpath={.status.podIP}");
+      const before = await getAddress();
+      await onFirstNode(`systemctl stop kubelet; docker rm --force $(docker ps --all --quiet)
+        docker system prune --all --force; rm -r /var/lib/docker/flotilla; systemctl start kubelet`);
+
+      const isBack = async () => /k8s_sleeper_/.test(await onFirstNode("docker ps"));
+      await eventually("its container runs", isBack, timeoutMs);
+      const leases = await onFirstNode("find /var/lib/kubelet/cni -name '10.*' -printf '%f\\n'");
+      assert.notEqual(leases, "");
+      assert.ok(!leases.split("\n").includes(before), leases);
+    });
+
     test("a privileged pod can mount, but can't change the host's kernel", async () => {
       // If the kernel were writable, this would write the value that the setting already has.
       const script = `busybox mount -t tmpfs none /tmp && echo mounted

@@ -26,7 +26,8 @@ const CONTAINERD_SOCKET = join(CONTAINERD_STATE, "containerd.sock");
 /** The command lines of the engine's services, by their names, in the order in which they start. */
 export const DOCKER_SERVICES = {
   containerd: ["containerd", "--config", DOCKER_PATHS.containerdConfig],
-  docker: ["dockerd", `--containerd=${CONTAINERD_SOCKET}`],
+  // A restore of a snapshot spares that data directory. With the flag, dockerd refuses another one.
+  docker: ["dockerd", `--containerd=${CONTAINERD_SOCKET}`, `--data-root=${DOCKER_PATHS.data}`],
 };
 
 /** Before dockerd exits, it stops its containers, which get ten seconds. */

@@ -4,7 +4,8 @@ import { isWithin, siBytes } from "@flotilla/base";
 import { getDistribution, getHollowCount, usesHostDocker } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { ImageStore } from "@flotilla/oci";
+import { listImages } from "@flotilla/cri/images.ts";
+import { canonicalName, ImageStore } from "@flotilla/oci";
 import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import { parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import type { Tree } from "./archive/pack.ts";
@@ -16,6 +17,7 @@ import {
   imageSettings,
 } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
+import { imageNames } from "./images.ts";
 import { runPack } from "./run-archive.ts";
 import { withDiskSpaceGuard } from "./space.ts";
 import type { Snapshot, SnapshotPaths } from "./store.ts";
@@ -88,10 +90,32 @@ export async function exportSnapshot(
     }
   }
 
+  if (spec.dockerInNodes) await warnAboutMissingImages(deps, name, sources, steps);
+
   const contents = { name, createdMs, spec, chaos, paths, sources };
   await writeArchive(deps, contents, { file, steps, canceled });
   steps.info(
     `Exported snapshot "${name}" (${siBytes(statSync(file).size)}). It has the cluster's Secrets and the data of its volumes`,
+  );
+}
+
+/** Names the images of pods that an export lacks, such as those that were built on a node. */
+async function warnAboutMissingImages(
+  { layout, store }: SnapshotDeps,
+  snapshot: string,
+  sources: ArchiveContents["sources"],
+  steps: Steps,
+): Promise<void> {
+  // Every cluster has the images of its own components.
+  const components = (await listImages(layout.images)).filter(({ namespaces }) => namespaces);
+  const included = [...components, ...sources.map(({ image }) => image)];
+  const known = new Set(included.map(({ name }) => canonicalName(name)));
+  const missing = imageNames(store.keys(snapshot)).filter(
+    (name) => !known.has(canonicalName(name)),
+  );
+  if (missing.length === 0) return;
+  steps.info(
+    `Warning: the export lacks ${missing.join(", ")}. Snapshots don't have the images that were built on a node. Push those, run \`flotilla image pull\` for each, and save another snapshot`,
   );
 }
 

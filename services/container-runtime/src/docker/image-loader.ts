@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { createReadStream, mkdirSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { StoredImage } from "@flotilla/cri";
@@ -58,6 +58,10 @@ export async function loadImage(
     for (const directory of directories.slice(loaded.length)) {
       const archive = join(staging, `layer-${layers.length}.tar`);
       await run(["sh", "-ec", PACK_LAYER, "sh", directory, archive]);
+      // The store renames a layer before it deletes it. find(1) would just have omitted the files.
+      if (!existsSync(directory)) {
+        throw new Error("the image was removed from the cluster meanwhile");
+      }
       layers.push({ directory, diffId: await hashFile(archive) });
     }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { errorMessage } from "@flotilla/base";
+import { errorMessage, unlessErrorCode } from "@flotilla/base";
 import { criErrors, getRootfsLayers, isNodeRootfs, type StoredImage } from "@flotilla/cri";
 import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.ts";
 import { canonicalName } from "@flotilla/oci";
@@ -55,8 +55,8 @@ export class NodeImages implements Images {
     this.stagingDir = join(context.dockerRootDir, "flotilla/staging");
 
     rmSync(this.stagingDir, { recursive: true, force: true });
-    mkdirSync(this.recordsDir, { recursive: true });
-    for (const name of readdirSync(this.recordsDir).filter((each) => each.endsWith(".json"))) {
+    const names = unlessErrorCode(["ENOENT"], () => readdirSync(this.recordsDir)) ?? [];
+    for (const name of names.filter((each) => each.endsWith(".json"))) {
       const copy = readOptionalJson<Copy>(join(this.recordsDir, name));
       if (copy) this.copies.set(copy.sourceId, copy);
     }
@@ -78,11 +78,8 @@ export class NodeImages implements Images {
   async pull(name: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string> {
     const image = await this.cluster.pull(name, auth, signal);
     // The daemon has the original if the image was built on this node, and then pushed.
-    if (await this.engine.status(image.id)) {
-      await this.tag(image.id, name);
-    } else {
-      await this.nameCopy(await this.ensureCopy(image), name);
-    }
+    const isOriginal = (await this.engine.status(name))?.id === image.id;
+    if (!isOriginal) await this.nameCopy(await this.ensureCopy(image), name);
     return image.id;
   }
 
@@ -184,12 +181,8 @@ export class NodeImages implements Images {
       copy.names.push(canonicalName(name));
       this.save(copy);
     }
-    await this.tag(copy.id, name);
-  }
-
-  private async tag(id: string, name: string): Promise<void> {
     if (name.includes("@")) return; // Docker only knows the digests of images that it has pulled
-    const tagging = this.context.docker.getImage(id).tag({ repo: name });
+    const tagging = this.context.docker.getImage(copy.id).tag({ repo: name });
     await daemon(`failed to tag the image "${name}"`, tagging);
   }
 
@@ -206,6 +199,7 @@ export class NodeImages implements Images {
   }
 
   private save(copy: Copy): void {
+    mkdirSync(this.recordsDir, { recursive: true }); // a user may have wiped the daemon's data
     replaceFile(this.getRecordFile(copy), JSON.stringify(copy));
     this.copies.set(copy.sourceId, copy);
   }

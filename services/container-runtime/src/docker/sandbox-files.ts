@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hasErrorCode } from "@flotilla/base";
 import { resolvConf } from "@flotilla/cri";
-import type { DNSConfig } from "@flotilla/cri/messages.ts";
+import type { DNSConfig, PodSandboxMetadata } from "@flotilla/cri/messages.ts";
 import { replaceVolatileFile } from "@flotilla/process";
 
 /**
@@ -18,6 +18,8 @@ export interface NetworkState {
    * the pod started.
    */
   hostNetworkPid?: number;
+  /** The pod's identity, which releasing its address needs once its container is gone. */
+  metadata?: PodSandboxMetadata | undefined;
   /** Whether the pod was added to the network and not removed yet. */
   networked: boolean;
 }
@@ -32,6 +34,7 @@ export function createSandboxFiles(rootDir: string) {
     createDirectory(): void {
       mkdirSync(root, { recursive: true });
     },
+    listIds: (): string[] => (existsSync(root) ? readdirSync(root) : []),
     saveNetwork(id: string, state: NetworkState): void {
       mkdirSync(directory(id), { recursive: true });
       replaceVolatileFile(join(directory(id), "network.json"), JSON.stringify(state));

@@ -58,6 +58,9 @@ export class Sandboxes {
 
   async run(config: PodSandboxConfig): Promise<string> {
     if (!config.metadata) throw criErrors.missing("config.metadata");
+    await this.releaseVanished().catch((error) =>
+      this.context.log.warn("could not release the addresses of removed sandboxes", { error }),
+    );
 
     const options = config.linux?.securityContext?.namespaceOptions;
     const namespaces = {
@@ -98,6 +101,23 @@ export class Sandboxes {
   }
 
   /**
+   * Releases the addresses and host ports of the sandboxes that somebody has removed with
+   * `docker rm`. The kubelet never stops those, because they aren't listed any more.
+   */
+  private async releaseVanished(): Promise<void> {
+    const listed = new Set((await this.context.lists.get("sandbox")).map(({ Id }) => Id));
+    for (const id of this.files.listIds().filter((each) => !listed.has(each))) {
+      // The list may be older than a sandbox that has just been created.
+      if (await this.inspect(id).catch(undefinedIfNotFound)) continue;
+      const { networked, metadata } = this.files.loadNetwork(id);
+      if (networked) {
+        await this.context.network.remove(podAttachment(id, "", { metadata, portMappings: [] }));
+      }
+      this.files.remove(id);
+    }
+  }
+
+  /**
    * Creates the pause container, adding a random suffix if another cluster or an earlier run has
    * left a container with its name.
    */
@@ -130,7 +150,7 @@ export class Sandboxes {
     const connection = await this.context.network.add(
       podAttachment(id, `/proc/${State.Pid}/ns/net`, config),
     );
-    return { ...connection, networked: true };
+    return { ...connection, metadata: config.metadata, networked: true };
   }
 
   /**
