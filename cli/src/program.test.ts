@@ -250,5 +250,5 @@ test("under Compose, a second cluster is a second project", async () => {
   );
 
   assert.equal(code, 2);
-  assert.match(text, /docker compose -p drills /);
+  assert.match(text, /start a second project \(docs\/guides\/docker.md#several-clusters\)/);
 });

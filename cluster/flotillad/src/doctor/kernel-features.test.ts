@@ -26,5 +26,10 @@ test("a feature is missing if its fallback is too", { skip }, () => {
     tc() { false; }
     iptables() { false; }
     [ ! -e /proc/sys/net/bridge ] || mount -t tmpfs none /proc/sys/net/bridge`;
-  assert.deepEqual(probe(withoutFallbacks), ["bridgeFiltering", "diversion", "upstreamProxy"]);
+  assert.deepEqual(probe(withoutFallbacks), [
+    "bridgeFiltering",
+    "diversion",
+    "dockerNetworks",
+    "upstreamProxy",
+  ]);
 });
