@@ -28,6 +28,10 @@ test("other containers only get the requested capabilities that the daemon has",
     HostConfig: { CapAdd: ["NET_ADMIN"] },
   });
   assert.deepEqual(adapt(["ALL"]), { HostConfig: { CapAdd: privileges.CapAdd } });
+
+  const allButOne = { HostConfig: { CapAdd: ["ALL"], CapDrop: ["SYS_ADMIN"] } };
+  const added = withPrivileges(allButOne, privileges).HostConfig?.CapAdd;
+  assert.ok(added.includes("NET_ADMIN") && !added.includes("SYS_ADMIN"));
 });
 
 test("a daemon with all capabilities needs no reduced privileges", () => {

@@ -70,10 +70,21 @@ export function protectKernel(config: ContainerConfig): ContainerConfig {
   return { ...config, linux: { ...config.linux, securityContext: { ...security, readonlyPaths } } };
 }
 
-/** Omits the capabilities that the daemon lacks, as the process runtime does. */
-function limitCapabilities(requested: string[], available: string[]): string[] {
-  const names = requested.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
-  return names.includes("ALL") ? available : names.filter((name) => available.includes(name));
+/**
+ * Returns the capabilities to add to a container. It omits those that the daemon lacks, as the
+ * process runtime does.
+ */
+function limitCapabilities(
+  { CapAdd = [], CapDrop = [] }: HostConfig,
+  available: string[],
+): string[] {
+  const normalize = (name: string) => name.toUpperCase().replace(/^CAP_/, "");
+  const added: string[] = CapAdd.map(normalize);
+  if (!added.includes("ALL")) return added.filter((name) => available.includes(name));
+
+  // Docker grants a capability that is added by its name, even if it is dropped too.
+  const dropped: string[] = CapDrop.map(normalize);
+  return available.filter((name) => !dropped.includes(name));
 }
 
 /**
@@ -87,7 +98,7 @@ export function withPrivileges(
   const { Privileged, Binds = [], Devices = [], ...rest } = request.HostConfig ?? {};
   if (!privileges) return request;
   if (!Privileged) {
-    const CapAdd = limitCapabilities(rest.CapAdd ?? [], privileges.CapAdd);
+    const CapAdd = limitCapabilities(rest, privileges.CapAdd);
     return { ...request, HostConfig: { ...request.HostConfig, CapAdd } };
   }
   const devices = [...Devices, ...(privileges.Devices ?? [])];
