@@ -16,6 +16,7 @@ export { LogPump } from "./log/pump.ts";
 export { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary } from "./pause.ts";
 export { resolvConf } from "./resolv-conf.ts";
 export { serveCri } from "./server/serve.ts";
+export { SingleFlight } from "./server/single-flight.ts";
 export { LAST_OUTPUT_MS } from "./streaming/remote-command.ts";
 export { nanos } from "./time.ts";
 export { isExecutable, TOOL_ENV, tool } from "./tools.ts";

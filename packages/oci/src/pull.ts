@@ -82,7 +82,7 @@ export async function pullImage(
     const complete = before && store.isComplete(before) ? before : undefined;
     const found = await resolve(deps, endpoints, reference, complete?.repoDigest.split("@")[1]);
     if (found === "unchanged") {
-      assert(complete, "only an image in the store can be unchanged");
+      assert(complete, "only an image in the image store can be unchanged");
       return adopt(store, complete, image);
     }
 
@@ -117,8 +117,8 @@ interface Found {
 /**
  * Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is
  * reported.
- * @param knownDigest the digest of the manifest that the store has. If the registry still has that
- *   one, nothing is fetched
+ * @param knownDigest the digest of the manifest that the image store has. If the registry still has
+ *   that one, nothing is fetched
  */
 async function resolve(
   { clock, dial }: PullDeps,

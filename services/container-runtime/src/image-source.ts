@@ -42,7 +42,8 @@ export interface PullSettings {
 }
 
 /**
- * The images that all nodes of a cluster share. Manually registered images take precedence over pulled ones.
+ * The images that all nodes of a cluster share. Manually registered images take precedence over
+ * pulled ones.
  */
 export class ClusterImages {
   private readonly deps: { clock: Clock; log: Logger };

@@ -147,7 +147,7 @@ async function connectRuntime(
 
   const store = new ImageStore(source.imageStore, clock);
   return async (name, archive) => {
-    // The nodes' engines only have copies of the images in the store.
+    // The nodes' engines only have copies of the images in the image store.
     if (spec?.dockerInNodes && store.find(name)) return false;
     for (const docker of engines) {
       // By name, Docker would save all tags of a name that has none.

@@ -231,7 +231,7 @@ export class Containers {
     await this.reportUsedImages();
   }
 
-  /** Tells the images which of them pods use. A failure is only logged, and the next call retries. */
+  /** Reports the images that pods use. A failure is only logged, and the next call retries. */
   private async reportUsedImages(): Promise<void> {
     if (!this.images.setUsed) return;
     try {

@@ -42,7 +42,7 @@ interface LoadOptions {
 }
 
 /**
- * Loads an image without a name. Its layers are packed anew, so its ID differs from the original's.
+ * Loads an image without a name. Its layers are repacked, so its ID differs from the original's.
  * @returns the daemon's ID of the image, and its layers, the lowest first
  * @throws Error if a layer can't be packed, or the daemon rejects the image
  */
@@ -58,7 +58,7 @@ export async function loadImage(
     for (const directory of directories.slice(loaded.length)) {
       const archive = join(staging, `layer-${layers.length}.tar`);
       await run(["sh", "-ec", PACK_LAYER, "sh", directory, archive]);
-      // The store renames a layer before it deletes it. find(1) would just have omitted the files.
+      // The image store renames a layer before it deletes it, and find(1) omits missing files.
       if (!existsSync(directory)) {
         throw new Error("the image was removed from the cluster meanwhile");
       }

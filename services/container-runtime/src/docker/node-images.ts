@@ -1,7 +1,13 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage, unlessErrorCode } from "@flotilla/base";
-import { criErrors, getRootfsLayers, isNodeRootfs, type StoredImage } from "@flotilla/cri";
+import {
+  criErrors,
+  getRootfsLayers,
+  isNodeRootfs,
+  SingleFlight,
+  type StoredImage,
+} from "@flotilla/cri";
 import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.ts";
 import { canonicalName } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
@@ -45,7 +51,7 @@ export class NodeImages implements Images {
   /** The copies, by the IDs of the cluster's images. A user may have removed them from the daemon. */
   private readonly copies = new Map<string, Copy>();
   /** The loads in progress, by the same IDs. */
-  private readonly loading = new Map<string, Promise<Copy>>();
+  private readonly loading = new SingleFlight();
 
   constructor(context: DockerContext) {
     this.context = context;
@@ -131,11 +137,7 @@ export class NodeImages implements Images {
   }
 
   private ensureCopy(image: StoredImage): Promise<Copy> {
-    const pending =
-      this.loading.get(image.id) ??
-      this.findOrLoadCopy(image).finally(() => this.loading.delete(image.id));
-    this.loading.set(image.id, pending);
-    return pending;
+    return this.loading.join([image.id], () => this.findOrLoadCopy(image));
   }
 
   private async findOrLoadCopy(image: StoredImage): Promise<Copy> {

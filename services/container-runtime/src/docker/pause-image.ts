@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary, tool } from "@flotilla/cri";
+import { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary, SingleFlight, tool } from "@flotilla/cri";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
@@ -24,13 +24,8 @@ export const pauseInNetwork = (file: string): string[] => [
  * because `docker system prune` may have removed the image.
  */
 export function createPauseImage(docker: Docker, name: string): () => Promise<string> {
-  let pending: Promise<string> | undefined;
-  return () => {
-    pending ??= ensurePauseImage(docker, name).finally(() => {
-      pending = undefined;
-    });
-    return pending;
-  };
+  const building = new SingleFlight();
+  return () => building.join([name], () => ensurePauseImage(docker, name));
 }
 
 async function ensurePauseImage(docker: Docker, name: string): Promise<string> {
