@@ -123,6 +123,15 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
       assert.ok(!leases.split("\n").includes(before), leases);
     });
 
+    test("a node's shutdown gives a user's own container the time to stop", async () => {
+      const [node] = started().nodes;
+      const script = 'trap "sleep 5; exit 7" TERM; sleep 1000000 & wait';
+      await onFirstNode(`docker run --detach --name slow ${BASE_IMAGE} sh -c '${script}'`);
+      await flotilla("stop", node);
+      await flotilla("start", node, `--timeout=${timeoutMs / 1000}`);
+      assert.equal(await onFirstNode("docker inspect --format {{.State.ExitCode}} slow"), "7\n");
+    });
+
     test("a privileged pod can mount, but can't change the host's kernel", async () => {
       // If the kernel were writable, this would write the value that the setting already has.
       const script = `busybox mount -t tmpfs none /tmp && echo mounted

@@ -41,7 +41,7 @@ function setUp(previous: State = State.OFF) {
     setLink: (state: string) => record(`link ${state}`),
   };
   const node = {
-    config: { name: "cp1", disk: {} },
+    config: { name: "cp1", disk: {}, services: [{ name: "kubelet" }] },
     paths: { root: "/nonexistent", kubelet: "/nonexistent", directories: [] },
     sandbox,
     components: { list: async () => [{ name: "kube-scheduler", main: getId("scheduler") }] },

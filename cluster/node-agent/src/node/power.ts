@@ -306,13 +306,23 @@ export class Power {
 
   private async stopEverything(): Promise<void> {
     await this.quiesce();
-    await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
+    await this.stopServices();
     await Promise.all([this.terminate(this.allProcesses(), STOP_GRACE_MS), this.killContainers()]);
     await this.terminate(this.allProcesses(), 0);
     await this.mutex.runExclusive(async () => {
       await this.tearDownSandbox();
       await this.storage.sync();
     });
+  }
+
+  /**
+   * Stops the services in the reverse order of their start, as systemd does. For instance, dockerd
+   * needs containerd to stop its containers.
+   */
+  private async stopServices(): Promise<void> {
+    for (const { name, stopGraceMs = STOP_GRACE_MS } of this.node.config.services.toReversed()) {
+      await this.node.services.find(name)?.stop(stopGraceMs);
+    }
   }
 
   private async quiesce(): Promise<void> {
