@@ -21,9 +21,11 @@ export const STARTUP_TIMEOUT_MS = 600_000;
 export const dir = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
 /** The directory that the container `flotilla` shares with the host. It never belongs to root. */
 export const workspace = join(dir, "workspace");
+/** The file with which programs on the host reach the cluster. */
+export const KUBECONFIG = join(dir, "kubeconfig.yaml");
 /** `startCluster` adds the ports. */
 const env = {
-  KUBECONFIG: join(dir, "kubeconfig.yaml"),
+  KUBECONFIG,
   FLOTILLA_FAILOVER: "fast",
   FLOTILLA_IMAGE: IMAGE,
   FLOTILLA_WORKSPACE: workspace,
@@ -103,7 +105,7 @@ export async function startCluster(
   const cluster = new StartedFlotillaContainer(
     (await project.up(services)).getContainer(`${PROJECT}_flotilla_1`),
   );
-  if (!isBlank) writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
+  if (!isBlank) writeFileSync(KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
   return cluster;
 }
 

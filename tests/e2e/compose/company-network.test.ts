@@ -12,7 +12,7 @@ import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { ok } from "../../support/run.ts";
+import { findBridgeAddress } from "../../support/docker.ts";
 import { dir, kubectl, removeCluster, startCluster } from "./cluster.ts";
 
 const MIRROR = "mirror.company.example";
@@ -38,10 +38,7 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
       connect(Number(registry.host.split(":")[1]), "127.0.0.1"),
     );
   });
-  // All containers can reach the host at this address. `docker network inspect` omits it until the
-  // engine has been restarted.
-  const host = /inet ([\d.]+)/.exec(await ok("ip", ["-4", "address", "show", "docker0"]))?.[1];
-  assert.ok(host, "Docker's default bridge has an address");
+  const host = await findBridgeAddress();
   await once(proxy.listen(0, host), "listening");
   t.after(async () => {
     await removeCluster();

@@ -19,7 +19,8 @@ const HELP = `usage: npm run conformance -- [FOCUS] [options]
 Runs the Conformance specs of Kubernetes whose name matches the regular expression FOCUS; without it, all of them.
 
   --programs DIR       where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
-  --runtime RUNTIME    docker, process or containerd: what runs the containers of the new cluster (default: docker)
+  --runtime RUNTIME    docker, process or containerd: what runs the containers of the new cluster (default: docker).
+                       With compose, it is the cluster of docker-compose.yml, whose nodes have their own Docker engines
   --workers N          how many workers the new cluster has (default: 2)
   --kubeconfig FILE    a running cluster, instead of a new one
   --all                also specs that are no part of Conformance, if a cluster without a cloud can run them
@@ -34,7 +35,7 @@ Runs the Conformance specs of Kubernetes whose name matches the regular expressi
 
 const CACHE = join(homedir(), ".cache/flotilla/conformance");
 const PUBLISHED = join(import.meta.dirname, "results.jsonl");
-const RUNTIMES = ["docker", "process", "containerd"];
+const RUNTIMES = ["docker", "process", "containerd", "compose"];
 /** Where the images are served, if the port is free. */
 const REGISTRY_PORT = 5136;
 /**
@@ -46,6 +47,14 @@ const FLAGS_FOR_ALL = [
   "--controller-manager-flag=terminated-pod-gc-threshold=100",
 ];
 
+interface ClusterOptions {
+  runtime: string;
+  workers: string;
+  /** Whether specs that are no part of Conformance will run. */
+  isForAll: boolean;
+}
+
+type RunSuite = (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>;
 type ResultFileOf = (runtime: string, published: readonly Results[]) => ResultFile;
 
 export default async function conformance(argv: string[]): Promise<number> {
@@ -81,6 +90,9 @@ export default async function conformance(argv: string[]): Promise<number> {
     throw new Error(
       `--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`,
     );
+  }
+  if (runtime === "compose" && values.all) {
+    throw new Error("--all needs a dual-stack cluster, which docker-compose.yml doesn't create");
   }
   const programs = await findBinaries(resolve(values.programs));
   const dir = resolve(values.results);
@@ -143,15 +155,40 @@ export default async function conformance(argv: string[]): Promise<number> {
  * them.
  */
 async function onNewCluster(
-  { runtime, workers, isForAll }: { runtime: string; workers: string; isForAll: boolean },
+  options: ClusterOptions,
   programs: Programs,
   dir: string,
-  run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
+  run: RunSuite,
 ): Promise<void> {
   const images = programs.hasImages
     ? await makeImages(dir, CACHE, await listImages(programs), console.error)
     : undefined;
   const registry = images === undefined ? undefined : await serveLayout(images, REGISTRY_PORT);
+
+  try {
+    if (options.runtime === "compose") {
+      const { onComposeCluster } = await import("./compose.ts");
+      await onComposeCluster(options.workers, registry?.host, (kubeconfig) =>
+        run({ kubeconfig, environment: {} }),
+      );
+    } else {
+      await onHostCluster(options, registry?.host, dir, run);
+    }
+  } finally {
+    registry?.close();
+  }
+}
+
+/**
+ * Calls `run` while a cluster of `flotilla up` is up.
+ * @param registry the `host:port` of a registry that has the suite's images
+ */
+async function onHostCluster(
+  { runtime, workers, isForAll }: ClusterOptions,
+  registry: string | undefined,
+  dir: string,
+  run: RunSuite,
+): Promise<void> {
   const cluster = new TestCluster("conformance-run");
   let stopSnapshots = () => {};
 
@@ -159,7 +196,7 @@ async function onNewCluster(
     const environment: Record<string, string> = {};
     if (registry) {
       environment["KUBE_TEST_REPO_LIST"] = join(cluster.home, "registries.yaml");
-      writeFileSync(environment["KUBE_TEST_REPO_LIST"], registryList(registry.host));
+      writeFileSync(environment["KUBE_TEST_REPO_LIST"], registryList(registry));
     }
 
     console.error(`starting a cluster with the runtime ${runtime}`);
@@ -176,7 +213,6 @@ async function onNewCluster(
   } finally {
     stopSnapshots();
     await cluster.destroy();
-    registry?.close();
   }
 }
 
