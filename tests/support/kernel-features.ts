@@ -21,6 +21,7 @@ export interface ClusterUnderTest {
 
 const IMAGE = "kernel-test:1";
 const NAMESPACE = "kernel";
+const DAY_MS = 86_400_000;
 
 /** Serves the client's address at /cgi-bin/client. */
 const SERVER = `mkdir -p /www/cgi-bin
@@ -206,6 +207,55 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
       const spec = { ...selectPod("far"), action: "fault", errno: 5, volumePath: "/data" };
       await using _fault = await inject("IOChaos", spec);
       assert.match(await shell("far", "touch /data/file"), /Input\/output error/);
+    });
+
+    test("a clock fault changes a server's time", {
+      skip: process.arch !== "x64" && "clock faults need x86-64",
+    }, async () => {
+      await using _fault = await inject("TimeChaos", { ...selectPod("near"), timeOffset: "-48h" });
+      const url = `http://${await getAddress("near")}:8080/index.html`;
+      await shell("near", "echo hello >/www/index.html");
+      const date = /Date: (.*)/.exec(await shell("client", `wget -SqO- ${url}`))?.[1] ?? "";
+      assert.ok(Date.parse(date) < Date.now() - DAY_MS, date);
+    });
+
+    test("a stress fault uses the memory of a container", async () => {
+      const stressors = { memory: { workers: 1, size: "40MB" } };
+      await using _fault = await inject("StressChaos", { ...selectPod("near"), stressors });
+      const files = "/sys/fs/cgroup/memory.current /sys/fs/cgroup/memory/memory.usage_in_bytes";
+      const isUsed = async () => Number(await shell("near", `cat ${files} 2>/dev/null`)) > 40e6;
+      await eventually("its cgroup counts the memory", isUsed, timeoutMs);
+    });
+
+    test("a pod doesn't respond while it is paused, or has failed", async () => {
+      const address = `${await getAddress("near")}:8080`;
+      const responds = async () => (await request(address)) === (await getAddress("client"));
+      for (const action of ["pod-pause", "pod-failure"]) {
+        {
+          await using _fault = await inject("PodChaos", { ...selectPod("near"), action });
+          assert.equal(await responds(), false, action);
+        }
+        await eventually(`it responds after the ${action}`, responds, timeoutMs);
+      }
+    });
+
+    test("a node neither responds in a partition, nor without power", async () => {
+      const [here, there] = started().nodes;
+      const isReachable = async () => {
+        const { code } = await started().tryFlotilla(["ssh", there, `ping -c 1 -W 2 ${here}`]);
+        return code === 0;
+      };
+      assert.equal(await isReachable(), true);
+
+      await flotilla("chaos", "inject", "partition", here, there, "--for=30m");
+      assert.equal(await isReachable(), false);
+      await flotilla("chaos", "stop", "--all");
+      assert.equal(await isReachable(), true);
+
+      await flotilla("kill", here);
+      assert.equal(await isReachable(), false);
+      await flotilla("start", here, `--timeout=${timeoutMs / 1000}`);
+      assert.equal(await isReachable(), true);
     });
 
     test("`check` finds that a single replica fails requests when it crashes", async () => {
