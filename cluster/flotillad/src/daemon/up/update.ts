@@ -1,5 +1,11 @@
 import { join } from "node:path";
-import { listCreatedAs, mergeDocuments, planChange, validateSpec } from "@flotilla/cluster-spec";
+import {
+  listCreatedAs,
+  mergeDocuments,
+  planChange,
+  SpecError,
+  validateSpec,
+} from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
@@ -97,5 +103,6 @@ function rejectImmutableChanges(
   const remedy = driver.capabilities.managesNodes
     ? `Remove it first with: flotilla down --name ${name}`
     : "Undo the change, or delete this Compose project with its volume first";
-  throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
+  // With this error, the CLI exits with 2, which tells the image's entrypoint not to try again.
+  throw new SpecError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
 }
