@@ -2,8 +2,11 @@ import {
   ignoreNotFound,
   isAlreadyExists,
   isApiError,
+  isConditionTrue,
   isNotFound,
   Namespaces,
+  type Node,
+  Nodes,
   PersistentVolumeClaims,
   Pods,
   ServiceAccounts,
@@ -20,6 +23,9 @@ import { mustRun } from "./scripts.ts";
 
 const TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 100;
+/** Twice the default period of the node lifecycle controller. */
+const TAINT_TIMEOUT_MS = 10_000;
+const READINESS_TAINTS = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
 /** The runtime of the playground's simulated nodes. */
 export const SIMULATED = "simulated";
@@ -77,6 +83,7 @@ async function prepare(
   const scripts = labEnv.scripts(namespace, values);
   await labEnv.makeImages(spec.images, scripts, notify);
   await createNamespace(labEnv, namespace);
+  await waitForStaleTaints(labEnv);
 
   const id = uuid(deps.random);
   const journal = new Journal(archive, archive.pathFor(`${name}-${id}`), labEnv.key);
@@ -177,6 +184,23 @@ export async function createNamespace(labEnv: LabEnvironment, name: string): Pro
   const isRetriable = (error: unknown) => isNotFound(error) || isUnavailable(error);
   const options = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable };
   await retry(deps.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
+}
+
+/**
+ * Waits until no Ready node has a taint from the time when it wasn't. The NoExecute taint stays for
+ * some seconds after the scheduler uses the node again, and would evict a lab's pod that only
+ * tolerates it briefly. If no controller removes the taint, this gives up.
+ */
+export async function waitForStaleTaints(labEnv: LabEnvironment): Promise<void> {
+  const hasStaleTaint = ({ spec, status }: Node) =>
+    isConditionTrue(status?.conditions, "Ready") &&
+    spec?.taints?.some(({ key }) => READINESS_TAINTS.includes(key));
+  const areGone = async () => {
+    const { items } = await acrossFailover(labEnv, () => labEnv.api.list(Nodes, {}));
+    return !items.some(hasStaleTaint);
+  };
+  const polling = { timeoutMs: TAINT_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  await waitFor(labEnv.deps.clock, polling, areGone);
 }
 
 /** Deletes a lab's namespace. Returns "foreign" and keeps it if no lab created it. */
