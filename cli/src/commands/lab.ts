@@ -64,7 +64,7 @@ export function labCommands(program: Command, context: Context): void {
         "--timeout <seconds>",
         "timeout for each step after its solution has run",
         count(1, 86_400),
-        60,
+        120,
       );
     }
 

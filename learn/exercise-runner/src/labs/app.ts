@@ -24,7 +24,8 @@ export interface LabOptions extends LearnerOptions {
   timeout?: number;
 }
 
-const DEFAULT_TIMEOUT_SECONDS = 60;
+/** With the default failover timing, it takes 50 s until a silent node is NotReady. */
+const DEFAULT_TIMEOUT_SECONDS = 120;
 /** The subcommands that work without a cluster. */
 const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify"];
 
