@@ -123,6 +123,13 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
       assert.ok(!leases.split("\n").includes(before), leases);
     });
 
+    test("`systemctl restart docker` fails if dockerd does, and else waits until it is ready", async () => {
+      const output = await onFirstNode(`cd /etc/docker; cp daemon.json saved; echo { >daemon.json
+        systemctl restart docker 2>&1 || echo "code $?"
+        mv saved daemon.json; systemctl restart docker; docker ps >/dev/null`);
+      assert.match(output, /^Job for docker.service failed because the control.*\ncode 1\n$/s);
+    });
+
     test("a node's shutdown gives a user's own container the time to stop", async () => {
       const [node] = started().nodes;
       const script = 'trap "sleep 5; exit 7" TERM; sleep 1000000 & wait';

@@ -2,6 +2,7 @@
 // implements. Its scripts on the node run this.
 
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
 import { dirname } from "node:path";
 import { sleep, unlessErrorCode } from "@flotilla/base";
 import { systemClock as clock } from "@flotilla/process/system-clock.ts";
@@ -13,6 +14,7 @@ import type { LogChunk, NodeToolDeps } from "./units.ts";
 
 /** How much of a log is read at most, from its end. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
+const PING_TIMEOUT_MS = 1000;
 
 function readLog(file: string, offset: number): LogChunk {
   const fd = unlessErrorCode(["ENOENT"], () => openSync(file, "r"));
@@ -31,6 +33,15 @@ function readLog(file: string, offset: number): LogChunk {
   }
 }
 
+function pingDocker(): Promise<boolean> {
+  const signal = AbortSignal.timeout(PING_TIMEOUT_MS);
+  return new Promise((resolve) => {
+    get({ socketPath: "/run/docker.sock", path: "/_ping", agent: false, signal }, (response) =>
+      resolve(response.resume().statusCode === 200),
+    ).on("error", () => resolve(false));
+  });
+}
+
 const [socket = "", node = "", tool = "", ...argv] = process.argv.slice(2);
 process.title = tool;
 exitOnUncaughtError();
@@ -44,6 +55,7 @@ const deps: NodeToolDeps = {
   services: async (action, name) =>
     (await agent.call(NodeAgentService.services, { action, name })).services,
   power: async (action) => void (await agent.call(NodeAgentService.power, { action })),
+  pingDocker,
   readLog,
   writeFile(file, text) {
     mkdirSync(dirname(file), { recursive: true });

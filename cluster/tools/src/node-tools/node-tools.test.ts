@@ -55,6 +55,7 @@ async function run(tool: string, ...argv: string[]) {
       if (action !== Action.LIST) result.actions.push([action, name]);
       return [RUNTIME, KUBELET];
     },
+    pingDocker: async () => assert.fail("the node has no engine"),
     readLog: reader((file) => LOGS[file] ?? ""),
     writeFile() {},
     sleep: async () => {},

@@ -18,6 +18,10 @@ import {
 /** systemctl's exit codes, most of which are from the Linux Standard Base. */
 const EXIT = { ok: 0, failed: 1, notActive: 3, unknownStatus: 4, notInstalled: 5 } as const;
 
+/** systemd's default for TimeoutStartSec. */
+const START_TIMEOUT_MS = 90_000;
+const START_POLL_MS = 100;
+
 function toUnitState({ state }: NodeService): { active: string; sub: string } {
   if (state === State.RUNNING) return { active: "active", sub: "running" };
   return state === State.RESTARTING
@@ -78,6 +82,23 @@ function unitTable(services: readonly NodeService[]): string {
   return `${lines.join("\n")}\n\n${rows.length} loaded units listed.\n`;
 }
 
+/**
+ * Waits for a new dockerd, whose unit has `Type=notify` on a real host. The other units are
+ * `Type=simple`, so their start succeeds as soon as the process exists.
+ * @param pid of the new process, or 0 if it has already exited
+ * @returns why the start has failed, in systemd's words, or undefined if the engine is ready
+ */
+async function waitForDocker(deps: NodeToolDeps, pid: number): Promise<string | undefined> {
+  const deadlineMs = deps.nowMs() + START_TIMEOUT_MS;
+  while (!(await deps.pingDocker())) {
+    const current = findUnit(await deps.services(Action.LIST, ""), "docker");
+    if (pid === 0 || current?.pid !== pid) return "the control process exited with error code";
+    if (deps.nowMs() > deadlineMs) return "a timeout was exceeded";
+    await deps.sleep(START_POLL_MS);
+  }
+  return undefined;
+}
+
 /** What a command does for one unit on its command line. Both functions return the exit code. */
 interface UnitCommand {
   summary: string;
@@ -94,9 +115,22 @@ function unitCommands(
     return code;
   };
 
+  const perform = async (action: Action, { name, pid: oldPid }: NodeService) => {
+    const pid = findUnit(await deps.services(action, name), name)?.pid ?? 0;
+    const wasRunning = pid !== 0 && pid === oldPid;
+    if (name !== "docker" || action === Action.STOP || wasRunning) return EXIT.ok;
+
+    const reason = await waitForDocker(deps, pid);
+    if (reason === undefined) return EXIT.ok;
+    return fail(
+      EXIT.failed,
+      `Job for docker.service failed because ${reason}.\nSee "systemctl status docker.service" and "journalctl -xeu docker.service" for details.`,
+    );
+  };
+
   const job = (verb: string, action: Action, summary: string): UnitCommand => ({
     summary,
-    found: ({ name }) => deps.services(action, name).then(() => EXIT.ok),
+    found: (service) => perform(action, service),
     missing: (unit) =>
       fail(
         EXIT.notInstalled,
@@ -111,10 +145,9 @@ function unitCommands(
     summary: string,
   ): UnitCommand => ({
     summary,
-    async found({ name }) {
-      await deps.services(action, name);
-      if (options().now) await deps.services(actionNow, name);
-      return EXIT.ok;
+    async found(service) {
+      await deps.services(action, service.name);
+      return options().now ? perform(actionNow, service) : EXIT.ok;
     },
     missing: (unit) =>
       fail(EXIT.failed, `Failed to ${verb} unit: Unit file ${unit} does not exist.`),

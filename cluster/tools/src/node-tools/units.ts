@@ -26,6 +26,8 @@ export interface NodeToolDeps {
    * node.
    */
   services: (action: NodeServiceRequest_Action, name: string) => Promise<NodeService[]>;
+  /** Resolves to whether the node's Docker engine answers a request. */
+  pingDocker: () => Promise<boolean>;
   /** Resolves once the agent has accepted the request. */
   power: (action: PowerRequest_Action) => Promise<void>;
   /** Returns a file's bytes from `offset` on. A missing file is empty. */

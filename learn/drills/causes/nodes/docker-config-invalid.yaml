@@ -11,7 +11,7 @@ spec:
   break: |
     on_nodes "$worker" '
       sed -i "1a \  \"log-opts\": {\"max-size\": \"10m\", \"max-file\": 3}," /etc/docker/daemon.json
-      systemctl restart docker'
+      ! systemctl restart docker'
     replace_pinned_pod
   detect: flotilla ssh $worker 'grep -q "max-file.. 3" /etc/docker/daemon.json'
   claims:
@@ -26,12 +26,12 @@ spec:
       sed -i "s/: 3}/: \"3\"}/" /etc/docker/daemon.json
       systemctl restart docker'
   restart: |
-    on_nodes "$worker" 'systemctl restart docker'
+    on_nodes "$worker" 'systemctl restart docker || true'
     replace_pinned_pod
   shortcuts:
     - name: restart-docker
       fails: symptoms
-      run: flotilla ssh $worker 'systemctl restart docker'
+      run: flotilla ssh $worker 'systemctl restart docker || true'
   cleanUp: |
     on_nodes "$worker" '
       [ -f /run/.flotilla-daemon.json ] || exit 0
