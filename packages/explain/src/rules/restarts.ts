@@ -109,7 +109,8 @@ function describeCause(
     };
   }
 
-  const by = signal || (exitCode > 128 ? exitCode - 128 : 0);
+  // Runtimes report a signal as 128 plus its number, and Linux has 64 of them.
+  const by = signal || (exitCode > 128 && exitCode <= 128 + 64 ? exitCode - 128 : 0);
   return by
     ? {
         en: `Its process was terminated by signal ${by}.`,
