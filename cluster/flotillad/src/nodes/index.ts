@@ -6,7 +6,7 @@ export {
   type NodeContext,
   nodeContainerLabels,
 } from "./components.ts";
-export { adviseAddingContainers } from "./container-advice.ts";
+export { adviseAddingContainers, adviseStartingContainer } from "./container-advice.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export {
   containerdPaths,

@@ -18,7 +18,7 @@ import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { createRemovalCordon } from "../../faults/index.ts";
-import { describeNodes, splitLabels } from "../../nodes/index.ts";
+import { adviseStartingContainer, describeNodes, splitLabels } from "../../nodes/index.ts";
 import { readProxyMode, replaceProxies } from "./proxy-mode.ts";
 import {
   nodesReady,
@@ -184,9 +184,17 @@ async function waitForNodes(wait: Wait): Promise<boolean> {
     nodesReady(cluster, clock, names, deadlineMs, report, checkAbort),
   );
 
-  if (state.down.length > 0) {
+  const withoutContainer = state.down.filter((name) => cluster.node(name)?.container === "absent");
+  const allNames = spec.nodes.map(({ name }) => name);
+  for (const name of withoutContainer) {
     steps.info(
-      `Not starting nodes that were stopped, killed, or about to be removed: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
+      `The container of ${name} is not running; ${adviseStartingContainer(name, allNames)}`,
+    );
+  }
+  const stopped = state.down.filter((name) => !withoutContainer.includes(name));
+  if (stopped.length > 0) {
+    steps.info(
+      `Not starting nodes that were stopped, killed, or about to be removed: ${describeNodes(stopped)}; start with: flotilla start ${stopped[0]}`,
     );
   }
   return areReady;
