@@ -241,21 +241,22 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
 
     test("a node neither responds in a partition, nor without power", async () => {
       const [here, there] = started().nodes;
-      const isReachable = async () => {
-        const { code } = await started().tryFlotilla(["ssh", there, `ping -c 1 -W 2 ${here}`]);
-        return code === 0;
+      const address = await kubectl("get", "pod", "client", "-o=jsonpath={.status.hostIP}");
+      const isReachable = async (seconds: number) => {
+        const curl = `curl --insecure --silent --max-time ${seconds} https://${address}:10250`;
+        return (await started().tryFlotilla(["ssh", there, curl])).code === 0;
       };
-      assert.equal(await isReachable(), true);
+      const timeoutSeconds = timeoutMs / 1000;
 
       await flotilla("chaos", "inject", "partition", here, there, "--for=30m");
-      assert.equal(await isReachable(), false);
+      assert.equal(await isReachable(5), false);
       await flotilla("chaos", "stop", "--all");
-      assert.equal(await isReachable(), true);
+      assert.equal(await isReachable(timeoutSeconds), true);
 
       await flotilla("kill", here);
-      assert.equal(await isReachable(), false);
-      await flotilla("start", here, `--timeout=${timeoutMs / 1000}`);
-      assert.equal(await isReachable(), true);
+      assert.equal(await isReachable(5), false);
+      await flotilla("start", here, `--timeout=${timeoutSeconds}`);
+      assert.equal(await isReachable(timeoutSeconds), true);
     });
 
     test("`check` finds that a single replica fails requests when it crashes", async () => {
