@@ -242,21 +242,24 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
     test("a node neither responds in a partition, nor without power", async () => {
       const [here, there] = started().nodes;
       const address = await kubectl("get", "pod", "client", "-o=jsonpath={.status.hostIP}");
-      const isReachable = async (seconds: number) => {
-        const curl = `curl --insecure --silent --max-time ${seconds} https://${address}:10250`;
-        return (await started().tryFlotilla(["ssh", there, curl])).code === 0;
+      /** Resolves to curl's error, or to "" if the kubelet responds. */
+      const reach = async (seconds: number) => {
+        const curl = `curl -ksS -o /dev/null --max-time ${seconds} https://${address}:10250`;
+        const { stdout, stderr } = await started().tryFlotilla(["ssh", there, curl]);
+        return stdout + stderr;
       };
       const timeoutSeconds = timeoutMs / 1000;
+      assert.equal(await reach(timeoutSeconds), "");
 
       await flotilla("chaos", "inject", "partition", here, there, "--for=30m");
-      assert.equal(await isReachable(5), false);
+      assert.match(await reach(5), /^curl: \(28\)/);
       await flotilla("chaos", "stop", "--all");
-      assert.equal(await isReachable(timeoutSeconds), true);
+      assert.equal(await reach(timeoutSeconds), "");
 
       await flotilla("kill", here);
-      assert.equal(await isReachable(5), false);
+      assert.match(await reach(5), /^curl: \((7|28)\)/);
       await flotilla("start", here, `--timeout=${timeoutSeconds}`);
-      assert.equal(await isReachable(timeoutSeconds), true);
+      assert.equal(await reach(timeoutSeconds), "");
     });
 
     test("`check` finds that a single replica fails requests when it crashes", async () => {
