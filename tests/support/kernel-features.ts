@@ -245,7 +245,7 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
       /** Resolves to curl's error, or to "" if the kubelet responds. */
       const reach = async (seconds: number) => {
         const curl = `curl -ksS -o /dev/null --max-time ${seconds} https://${address}:10250`;
-        const { stdout, stderr } = await started().tryFlotilla(["ssh", there, curl]);
+        const { stdout, stderr } = await started().tryFlotilla(["ssh", there, "sh", "-c", curl]);
         return stdout + stderr;
       };
       const timeoutSeconds = timeoutMs / 1000;
