@@ -259,7 +259,8 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
       await flotilla("kill", here);
       assert.match(await reach(5), /^curl: \((7|28)\)/);
       await flotilla("start", here, `--timeout=${timeoutSeconds}`);
-      assert.equal(await reach(timeoutSeconds), "");
+      // After a short outage, the Node is still Ready before its new kubelet listens.
+      await eventually("it responds again", async () => (await reach(5)) === "", timeoutMs);
     });
 
     test("`check` finds that a single replica fails requests when it crashes", async () => {
