@@ -83,8 +83,8 @@ function unitTable(services: readonly NodeService[]): string {
 }
 
 /**
- * Waits for a new dockerd, whose unit has `Type=notify` on a real host. The other units are
- * `Type=simple`, so their start succeeds as soon as the process exists.
+ * Waits for a new dockerd, whose unit has `Type=notify` on a real host. The start of any other
+ * unit succeeds as soon as its process exists, as with `Type=simple`.
  * @param pid of the new process, or 0 if it has already exited
  * @returns why the start has failed, in systemd's words, or undefined if the engine is ready
  */
