@@ -39,11 +39,15 @@ export function reducedPrivileges(status: string, devices = nodeDevices()): Host
 /**
  * Reads the input for `reducedPrivileges`. A daemon that runs elsewhere, such as in a VM, is
  * assumed to have all capabilities.
+ *
+ * Loop devices are left out. The host's come and go with the disks of all clusters, and Docker
+ * doesn't start a container if one of its devices has gone.
  */
 export function readPrivileges(pidFile = "/var/run/docker.pid"): HostConfig | undefined {
   try {
     return reducedPrivileges(
       readFileSync(`/proc/${readFileSync(pidFile, "utf8").trim()}/status`, "utf8"),
+      nodeDevices().filter(({ hostPath }) => !/^\/dev\/loop\d/.test(hostPath)),
     );
   } catch {
     return undefined;
