@@ -136,9 +136,7 @@ export function dockerEngineTests(started: () => ClusterUnderTest, timeoutMs: nu
       await onFirstNode(`docker run --detach --name slow ${BASE_IMAGE} sh -c '${script}'`);
       await flotilla("stop", node);
       await flotilla("start", node, `--timeout=${timeoutMs / 1000}`);
-      // After a short outage, the Node is still Ready before its new engine responds.
-      const inspect = () => onFirstNode("docker inspect --format {{.State.ExitCode}} slow");
-      assert.equal(await eventually("the engine responds", inspect, timeoutMs), "7\n");
+      assert.equal(await onFirstNode("docker inspect --format {{.State.ExitCode}} slow"), "7\n");
     });
 
     test("a privileged pod can mount, but can't change the host's kernel", async () => {

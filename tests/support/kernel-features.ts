@@ -245,8 +245,9 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
       /** Resolves to curl's error, or to "" if the kubelet responds. */
       const reach = async (seconds: number) => {
         const curl = `curl -ksS -o /dev/null --max-time ${seconds} https://${address}:10250`;
-        const { stdout, stderr } = await started().tryFlotilla(["ssh", there, "sh", "-c", curl]);
-        return stdout + stderr;
+        const ssh = ["ssh", there, "sh", "-c", curl];
+        const { code, stdout, stderr } = await started().tryFlotilla(ssh);
+        return code === 0 ? "" : stdout + stderr || `exit code ${code}`;
       };
       const timeoutSeconds = timeoutMs / 1000;
       assert.equal(await reach(timeoutSeconds), "");
@@ -259,8 +260,7 @@ export function kernelFeatureTests(started: () => ClusterUnderTest, timeoutMs: n
       await flotilla("kill", here);
       assert.match(await reach(5), /^curl: \((7|28)\)/);
       await flotilla("start", here, `--timeout=${timeoutSeconds}`);
-      // After a short outage, the Node is still Ready before its new kubelet listens.
-      await eventually("it responds again", async () => (await reach(5)) === "", timeoutMs);
+      assert.equal(await reach(timeoutSeconds), "");
     });
 
     test("`check` finds that a single replica fails requests when it crashes", async () => {

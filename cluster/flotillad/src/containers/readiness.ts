@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Node, Nodes } from "@flotilla/api";
+import { isConditionTrue, Nodes } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { Cluster } from "../cluster/index.ts";
-import type { NodeHandle } from "../nodes/index.ts";
+import { hasKubeletReported, type NodeHandle } from "../nodes/index.ts";
 
 /**
  * The intervals at which node readiness is polled. The API is polled more often while a running
@@ -11,18 +11,6 @@ import type { NodeHandle } from "../nodes/index.ts";
  */
 const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
 const TIMEOUT_MS = 5000;
-
-/**
- * Returns whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The
- * API has times in whole seconds.
- */
-export function isReadySince({ status }: Node, sinceMs: number): boolean {
-  const ready = status?.conditions?.find(({ type }) => type === "Ready");
-  return (
-    ready?.status === "True" &&
-    Date.parse(ready.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1000) * 1000
-  );
-}
 
 /**
  * Keeps a file `ready` among the tools of each node whose Node is Ready. The containers'
@@ -83,9 +71,11 @@ export class Readiness {
 
     return nodes.filter((node) => {
       const object = result.value.items.find(({ metadata }) => metadata.name === node.name);
-      const startedMs =
-        node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
-      return object && isReadySince(object, startedMs);
+      return (
+        object &&
+        isConditionTrue(object.status?.conditions, "Ready") &&
+        hasKubeletReported(object, node)
+      );
     });
   }
 }

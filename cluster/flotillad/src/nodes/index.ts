@@ -23,6 +23,7 @@ export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";
 export { describeNodes, HollowNodes, notOnHollowNode } from "./hollow-nodes.ts";
 export { createHollowProcess, HOLLOW_COMPONENT, hollowLogFile } from "./hollow-process.ts";
+export { hasKubeletReported } from "./kubelet-report.ts";
 export { splitLabels } from "./labels.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";

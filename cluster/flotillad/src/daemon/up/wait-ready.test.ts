@@ -11,6 +11,7 @@ test("waiting for a node is canceled when the cluster is stopped", async () => {
   const cluster = {
     spec: { nodes: withNode(withNode([], "control-plane"), "worker") },
     state: { down: [] },
+    requireNode: () => ({ components: async () => [] }),
     watchFailures: () => async () => {},
     apiClient: () => ({ list: async () => ({ items: [] }) }),
   } as unknown as Cluster;
@@ -23,4 +24,30 @@ test("waiting for a node is canceled when the cluster is stopped", async () => {
   stopping.abort();
   await clock.advanceAsync(120_000);
   await waiting;
+});
+
+test("a node isn't started until its new kubelet has reported", async () => {
+  const clock = new FakeClock();
+  const ready = { type: "Ready", status: "True", lastHeartbeatTime: "2026-01-01T00:00:00Z" };
+  const node = { metadata: { name: "worker1" }, status: { conditions: [ready] } };
+  const kubelet = { component: "kubelet", startedMs: Date.parse("2026-01-01T00:00:10.500Z") };
+  const cluster = {
+    spec: { nodes: withNode(withNode([], "control-plane"), "worker") },
+    state: { down: [] },
+    requireNode: () => ({ components: async () => [], knownComponents: () => [kubelet] }),
+    watchFailures: () => async () => {},
+    apiClient: () => ({ list: async () => ({ items: [node] }) }),
+  } as unknown as Cluster;
+
+  let isStarted = false;
+  const { signal } = new AbortController();
+  void waitForNode(cluster, "worker1", { clock, timeoutMs: 120_000, signal }).then(() => {
+    isStarted = true;
+  });
+  await clock.advanceAsync(5000);
+  assert.equal(isStarted, false);
+
+  ready.lastHeartbeatTime = "2026-01-01T00:00:10Z";
+  await clock.advanceAsync(1000);
+  assert.equal(isStarted, true);
 });

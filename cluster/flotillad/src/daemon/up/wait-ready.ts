@@ -18,9 +18,15 @@ import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { createRemovalCordon } from "../../faults/index.ts";
-import { adviseStartingContainer, describeNodes, splitLabels } from "../../nodes/index.ts";
+import {
+  adviseStartingContainer,
+  describeNodes,
+  hasKubeletReported,
+  splitLabels,
+} from "../../nodes/index.ts";
 import { readProxyMode, replaceProxies } from "./proxy-mode.ts";
 import {
+  explainUnready,
   nodesReady,
   queryDns,
   readyz,
@@ -277,5 +283,18 @@ export async function waitForNode(
       checkAbort,
     );
   }
-  if (isMember(role)) await nodesReady(cluster, clock, [name], deadlineMs, () => {}, checkAbort);
+  if (!isMember(role)) return;
+
+  // After a short outage, the Node still has the conditions that its previous kubelet has reported.
+  const handle = cluster.requireNode(name);
+  const hasReported = async () => {
+    await handle.components();
+    const { items } = await cluster.apiClient().list(Nodes, { resourceVersion: "0" });
+    const object = items.find(({ metadata }) => metadata.name === name);
+    return object && hasKubeletReported(object, handle);
+  };
+  await waitThroughErrors(clock, deadlineMs, 150, hasReported, checkAbort).catch((error) => {
+    throw explainUnready([name], error);
+  });
+  await nodesReady(cluster, clock, [name], deadlineMs, () => {}, checkAbort);
 }

@@ -134,6 +134,15 @@ const lacksOnlyNetwork = ({ status }: KubeNode): boolean =>
     status?.conditions?.find(({ type }) => type === "Ready")?.message ?? "",
   );
 
+/** Returns the error for a wait that has ended before these nodes were Ready. */
+export function explainUnready(names: readonly string[], error: Error): Error {
+  if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) return error;
+  return new Error(
+    `${names.join(", ")} not Ready (${error.message}); see \`flotilla logs kubelet@${names[0]}\``,
+    { cause: error },
+  );
+}
+
 /**
  * Waits until these nodes are Ready, and reports progress through `report`. Without a default pod
  * network, it also accepts those that only wait for one.
@@ -162,13 +171,7 @@ export async function nodesReady(
     return missing.length === 0 ? true : undefined;
   };
   await waitThroughErrors(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
-    if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) throw error;
-    throw new Error(
-      `${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``,
-      {
-        cause: error,
-      },
-    );
+    throw explainUnready(missing, error);
   });
   return readyCount === names.length;
 }
