@@ -22,7 +22,7 @@ inputs:
     description: Further options of `flotilla up`, separated by spaces, such as `--failover=fast`.
     default: ""
   check:
-    description: The path of manifests, a kustomization or a Helm chart on which to run `flotilla check`, in a temporary cluster that reaches nothing outside. Its report becomes the job's summary, and the step fails unless it passes.
+    description: The path of manifests, a kustomization or a Helm chart on which to run `flotilla check`, in a temporary cluster that reaches nothing outside. Its report becomes the job's summary, and the step fails unless it passes in full.
     default: ""
   check-options:
     description: Further options of `flotilla check`, separated by spaces, such as `--request=/cart` or `--allow-egress=api.example.com`.

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
-import { BUILTIN_RESOURCES } from "@flotilla/api";
 import { type Random, randomInt, randomItem } from "@flotilla/base";
 import { loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
@@ -37,10 +36,13 @@ import {
 import { systemClock, systemRandom } from "@flotilla/process";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
+import { writeCheckFile } from "../../chaos/check/src/adapt/check-file.ts";
+import { adapt } from "../../chaos/check/src/adapt/index.ts";
 import { relocate } from "../../chaos/check/src/copies/relocate.ts";
+import { toIdleObjects } from "../../chaos/check/src/dry-run.ts";
 import { readSource } from "../../chaos/check/src/explore/experiment-file.ts";
 import { readConfig } from "../../chaos/check/src/input/config.ts";
-import { assignNamespaces, readManifests } from "../../chaos/check/src/input/manifests.ts";
+import { readManifests } from "../../chaos/check/src/input/manifests.ts";
 import { findHostAccess } from "../../chaos/experiment/src/file/host-access.ts";
 import { readExperiment } from "../../chaos/experiment/src/file/read.ts";
 import { compare } from "../../chaos/runner/src/report/compare.ts";
@@ -137,12 +139,16 @@ async function readApplication(path: string): Promise<void> {
   // The target is the built-in Kustomize. A real one could also fetch a mutated path as a URL.
   const kubectlBinary = "/nonexistent/kubectl";
   const source = { path, namespace: "default", release: "app", helmArgs: [], kubectlBinary };
-  const kinds = BUILTIN_RESOURCES.map((kind) => ({ ...kind, verbs: [] }));
-  const objects = assignNamespaces(
-    await readManifests({ ...source, variables: {} }, KUBECTL),
-    kinds as never,
-    "default",
-  );
+  const manifests = await readManifests({ ...source, variables: {} }, KUBECTL);
+  const input = {
+    manifests,
+    prerequisites: [],
+    namespace: undefined,
+    config: readConfig(undefined, []),
+  };
+  const adaptation = adapt(input, { nowMs: systemClock.now(), random: systemRandom });
+  writeCheckFile(adaptation);
+  const objects = toIdleObjects(adaptation.objects);
   relocate(objects, { namespaces: new Map([["default", "copy"]]), hostPrefix: "copy" });
 }
 

@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { isApiError, type KubeObject } from "@flotilla/api";
+import { isApiError, type KubeObject, Nodes } from "@flotilla/api";
 import { assert, errorMessage, raceAbort, retry, rfc3339, withTimeout } from "@flotilla/base";
 import {
   type ClusterAccess,
@@ -8,6 +8,7 @@ import {
   describeBlockedEgress,
   EXIT_CODES,
   findServedKind,
+  formatFacts,
   lastLog,
   runFile,
 } from "@flotilla/chaos-runner";
@@ -18,17 +19,23 @@ import type { Environment } from "@flotilla/kubectl";
 import type { BaseDeps } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
+import { type Adaptation, adapt, describeSubstitution } from "./adapt/index.ts";
 import { type CheckDeps, runCheck } from "./check.ts";
 import { describeObject } from "./copies/relocate.ts";
+import { runDry } from "./dry-run.ts";
+import { describeCommit } from "./input/commit.ts";
 import { readConfig } from "./input/config.ts";
-import { assignNamespaces, readManifests } from "./input/manifests.ts";
+import { type Manifest, readManifests } from "./input/manifests.ts";
 import { readNamespace } from "./input/namespace.ts";
 import { readPrerequisites } from "./input/references.ts";
 import { SCENARIO_TYPES } from "./model/scenario.ts";
 import { writeCheckReport } from "./report/files.ts";
 import { toJson } from "./report/machine-readable.ts";
+import { isPartial } from "./report/report.ts";
 import { toText } from "./report/text.ts";
 
+/** The exit code of a pass that has left something unchecked. */
+const PARTIAL_EXIT_CODE = 4;
 /** Helm's limit for the name of a release. */
 const MAX_NAME_LENGTH = 53;
 /** How long a check of manifests waits for the user's cluster before it runs without it. */
@@ -46,6 +53,7 @@ interface CheckCluster extends ClusterAccess {
 export interface CheckRequest {
   /** The path of the manifests. If it is undefined, `namespace` is read from `source`. */
   path: string | undefined;
+  recursive: boolean;
   namespace: string | undefined;
   /** The user's cluster, if there is one. It is only read. */
   source: ClusterAccess | undefined;
@@ -55,6 +63,7 @@ export interface CheckRequest {
   scenarios: string[];
   maxLanes: number;
   provesFixes: boolean;
+  isDryRun: boolean;
   timeoutMs: number;
   /** The parent directory of the new report's directory. */
   reports: string;
@@ -86,12 +95,9 @@ function chooseName({ path, namespace = "" }: CheckRequest): string {
   return label.replace(/^[-0-9]+|-+$/g, "") || "app";
 }
 
-/**
- * Reads the check's configuration and the application's objects. If the user has a cluster, it also
- * reads the prerequisites of these objects from there, such as classes and CRDs.
- */
+/** Reads the check's configuration and the application's objects, and adapts them. */
 export async function readInput(options: CheckRequest, deps: AppDeps) {
-  const { path, namespace = "default", configFile, helmArgs, source } = options;
+  const { path, namespace, configFile } = options;
   const name = chooseName(options);
   const file = configFile ? { name: configFile, text: readUserText(configFile) } : undefined;
   const config = readConfig(file, options.requests);
@@ -103,33 +109,57 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
     throw new Error(`--scenario ${unknown}: use one of ${SCENARIO_TYPES.join(", ")}`);
   }
 
+  const read = await readObjects(options, name, deps);
+  const adaptation = adapt(
+    { ...read, namespace, config },
+    { nowMs: deps.clock.now(), random: deps.random },
+  );
+  return { ...adaptation, name, config, commit: path && (await describeCommit(path)) };
+}
+
+/**
+ * Reads the application's objects. If the user has a cluster, it also reads their prerequisites
+ * from there, such as CRDs.
+ */
+async function readObjects(
+  { path, recursive, namespace = "default", helmArgs, source }: CheckRequest,
+  release: string,
+  deps: AppDeps,
+): Promise<{ manifests: Manifest[]; prerequisites: KubeObject[] }> {
   if (source && !path) {
+    const { objects, prerequisites } = await readSource(source, deps, (api, kinds) =>
+      readApplication(api, kinds, namespace),
+    );
     return {
-      name,
-      config,
-      ...(await readSource(source, deps, (api, kinds) => readApplication(api, kinds, namespace))),
+      manifests: objects.map((object) => ({ source: `the namespace ${namespace}`, object })),
+      prerequisites,
     };
   }
 
-  const objects = await readManifests(
-    { path: path ?? "", namespace, release: name, helmArgs, variables: deps.variables },
+  const manifests = await readManifests(
+    { path: path ?? "", recursive, namespace, release, helmArgs, variables: deps.variables },
     deps.kubectl,
   );
-  const input = { name, config, objects, prerequisites: [] };
-  if (!source) return input;
+  if (!source) return { manifests, prerequisites: [] };
   try {
-    const read = () => readSource(source, deps, async () => objects);
-    return {
-      ...input,
-      ...(await withTimeout(deps.clock, SOURCE_TIMEOUT_MS, (signal) => raceAbort(signal, read()))),
-    };
+    const read = () => readSource(source, deps, async () => manifests.map(({ object }) => object));
+    const { prerequisites } = await withTimeout(deps.clock, SOURCE_TIMEOUT_MS, (signal) =>
+      raceAbort(signal, read()),
+    );
+    return { manifests, prerequisites };
   } catch (error) {
     deps.printErr(
       `Your cluster can't be read, so the check runs without its classes and CRDs: ${errorMessage(error)}\n`,
     );
-    return input;
+    return { manifests, prerequisites: [] };
   }
 }
+
+export const formatSubstitutions = ({ substitutions }: Adaptation): string =>
+  formatFacts(
+    substitutions.map((each) => ["Adapted", describeSubstitution(each)]),
+    "",
+  );
 
 async function readApplication(
   api: ApiClient,
@@ -159,12 +189,16 @@ async function readSource(
   }
 }
 
-/** Creates the objects that the cluster lacks. Resolves to the kinds that it then serves. */
-async function createPrerequisites(
-  prerequisites: readonly KubeObject[],
+/** Labels the workers, and creates the objects that the cluster lacks. */
+async function prepareCluster(
+  { prerequisites, cluster }: Adaptation,
   { api, requests }: ClusterConnection,
   { clock }: AppDeps,
-): Promise<ServedKind[]> {
+): Promise<void> {
+  for (const [i, labels] of cluster.workers.entries()) {
+    await api.patch(Nodes, `worker${i + 1}`, { type: "merge", body: { metadata: { labels } } });
+  }
+
   const builtin = await requests.discoverKinds();
   for (const object of prerequisites) {
     const type = findServedKind(builtin, object);
@@ -176,12 +210,11 @@ async function createPrerequisites(
   }
 
   const definitions = prerequisites.filter(({ kind }) => kind === "CustomResourceDefinition");
-  return retry(clock, DISCOVERY_RETRY, async () => {
+  await retry(clock, DISCOVERY_RETRY, async () => {
     const kinds = await requests.discoverKinds();
     const served = kinds.map(({ resource, group }) => `${resource}.${group}`);
     const missing = definitions.find(({ metadata }) => !served.includes(metadata.name ?? ""));
     if (missing) throw new Error(`${describeObject(missing)} isn't served`);
-    return kinds;
   });
 }
 
@@ -189,7 +222,7 @@ async function createPrerequisites(
 export async function checkOnCluster(
   options: CheckRequest,
   access: CheckCluster,
-  { objects: inputObjects, prerequisites, ...input }: Awaited<ReturnType<typeof readInput>>,
+  input: Awaited<ReturnType<typeof readInput>>,
   deps: AppDeps,
 ): Promise<number> {
   const { clock } = deps;
@@ -197,8 +230,7 @@ export async function checkOnCluster(
   const cluster = connect();
   using cleanup = new DisposableStack();
   cleanup.defer(() => cluster.close());
-  const kinds = await createPrerequisites(prerequisites, cluster, deps);
-  const objects = assignNamespaces(inputObjects, kinds, options.namespace ?? "default");
+  await prepareCluster(input, cluster, deps);
 
   // Each experiment gets its own client. It follows the logs of its pods, which would use up the
   // connections of a shared one.
@@ -217,15 +249,24 @@ export async function checkOnCluster(
   const record = { experiment: `check-${input.name}`, since: rfc3339(clock.now()) };
   const unregister = publishProcessRecord(access.running, record);
   try {
-    const report = await runCheck(
-      { ...options, ...input, ...access, objects },
-      { ...deps, ...cluster, runExperiment, print },
-    );
+    const checkInput = { ...options, ...input, ...access };
+    const checkDeps = { ...deps, ...cluster, runExperiment, print };
+    if (options.isDryRun) {
+      const { plan, summary } = await runDry(checkInput, checkDeps);
+      const json = { substitutions: input.substitutions, plan: Object.fromEntries(plan), summary };
+      deps.print(
+        options.isJson
+          ? `${JSON.stringify(json, null, 2)}\n`
+          : `${formatFacts(plan, "")}${summary}\n`,
+      );
+      return 0;
+    }
 
+    const report = await runCheck(checkInput, checkDeps);
     const directory = writeCheckReport(options.reports, report);
     deps.print(options.isJson ? toJson(report) : toText(report, directory));
     if (options.isJson) print(`Report: ${directory}/report.html\n`);
-    return EXIT_CODES[report.verdict];
+    return isPartial(report) ? PARTIAL_EXIT_CODE : EXIT_CODES[report.verdict];
   } catch (error) {
     // A blocked destination is a likely reason why an application doesn't start or respond.
     const blocked = await cluster.control

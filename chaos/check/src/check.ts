@@ -1,31 +1,27 @@
-import type { KubeObject } from "@flotilla/api";
+import type { Pod } from "@flotilla/api";
 import { errorMessage, formatDuration, rfc3339 } from "@flotilla/base";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { ClusterConnection } from "@flotilla/chaos-runner";
-import {
-  describeBlockedEgress,
-  type Fact,
-  findRolloutProblem,
-  formatCount,
-  formatFacts,
-} from "@flotilla/chaos-runner";
+import { describeBlockedEgress, type Fact, formatCount, formatFacts } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
 import type { StatusReply } from "@flotilla/rpc/control";
+import type { Adaptation } from "./adapt/index.ts";
 import { findCopyProblem } from "./copies/conflicts.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
 import { CopyPool, type CopyPoolDeps, limitLanes } from "./copies/pool.ts";
 import { listNamespaces } from "./copies/relocate.ts";
 import type { CheckConfig } from "./input/config.ts";
-import { type Behavior, describeRequest } from "./model/application.ts";
+import { type Behavior, describeRequest, describeWorkloads } from "./model/application.ts";
 import type { Scenario } from "./model/scenario.ts";
 import { Recorder } from "./observe/recorder.ts";
 import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
-import { type LearnDeps, learnBehavior, tryRequest } from "./plan/learn.ts";
+import { chooseRequests, type LearnDeps, learnBehavior, tryRequest } from "./plan/learn.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
 import { formatFailures, type Report, summarizeResult } from "./report/report.ts";
+import { listGaps, markPartial } from "./run/coverage.ts";
 import { Lanes, type LanesDeps } from "./run/lanes.ts";
-import { proveFixes } from "./run/prove.ts";
+import { testHypotheses } from "./run/prove.ts";
 import {
   decideVerdict,
   describeCause,
@@ -37,11 +33,11 @@ import {
 } from "./run/result.ts";
 import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
 
-export interface CheckInput {
+export interface CheckInput extends Pick<Adaptation, "objects" | "substitutions" | "upgradeHooks"> {
   /** The application's name, a DNS label. */
   name: string;
-  /** The application's objects, with their namespaces set. */
-  objects: readonly KubeObject[];
+  /** The commit of the manifests, if they are in a Git repository. */
+  commit: string | undefined;
   config: CheckConfig;
   /** The names or types of the scenarios to run. If the list is empty, all run. */
   scenarios: readonly string[];
@@ -62,7 +58,7 @@ export interface CheckDeps extends BaseDeps, ClusterConnection {
 }
 
 /**
- * Deploys an application in a temporary cluster, runs its scenarios, and proves the fixes. If the
+ * Deploys an application in a temporary cluster, runs its scenarios, and tests the hypotheses. If the
  * check is interrupted after the scenarios were chosen, it returns a report of the results so far.
  * @throws Error if the application doesn't start or respond
  */
@@ -76,14 +72,43 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
 
     try {
       await check.runScenarios(scenarios, copy, behavior);
-      if (input.provesFixes) await check.proveFixes(scenarios, behavior);
+      if (input.provesFixes) await check.testHypotheses(scenarios, behavior);
     } catch (error) {
       if (!deps.signal.aborted) throw error;
     }
-    return await check.buildReport();
+    return await check.buildReport(copy, behavior);
   } finally {
     check.stopRecording();
   }
+}
+
+function describeLoad({ requests, baseline }: Behavior, config: CheckConfig): Fact[] {
+  if (requests.length === 0) return [["Requests", "none, because no Service has an HTTP port"]];
+
+  const { perSecond, failures, medianMs } = baseline;
+  const limit =
+    perSecond < config.perSecond
+      ? `, because the application has no room for ${config.perSecond} with half of its pods`
+      : "";
+  return [
+    ["Requests", `${requests.map(describeRequest).join(", ")}; ${perSecond} per second${limit}`],
+    [
+      "Control",
+      `${failures.length} of ${baseline.requests} requests failed without a fault; the median took ${Math.round(medianMs)} ms`,
+    ],
+  ];
+}
+
+/** Returns the images of the containers, with the beginning of the registry's digest. */
+function listRunningImages(pods: readonly Pod[]): string[] {
+  const images = pods.flatMap(({ spec, status }) =>
+    (status?.containerStatuses ?? []).map(({ name, imageID }) => {
+      const { image = "" } = spec?.containers.find((container) => container.name === name) ?? {};
+      const digest = /@(sha256:\w{12})/.exec(imageID)?.[1];
+      return digest && !image.includes("@") ? `${image} (${digest})` : image;
+    }),
+  );
+  return [...new Set(images)].sort();
 }
 
 /** Implements the steps of `runCheck`, in order, and holds what they have found so far. */
@@ -100,6 +125,7 @@ class Check {
   /** The IDs of the findings that have been printed. */
   private readonly announced = new Set<string>();
   private facts: Fact[] = [];
+  private images: string[] = [];
   private maxLanes = 1;
   /** The most recent `Lanes`. Their main copy must be removed before the next ones start. */
   private lanes: Lanes | undefined;
@@ -135,7 +161,7 @@ class Check {
       `${message}\n${await explainCopy(placement, { ...this.deps, controlSocket })}`.trimEnd();
 
     this.progress(`Deploying a copy of ${formatCount(objects.length, "object")}`);
-    const copy = await this.copies
+    const deployed = await this.copies
       .deploy(objects, { isExtra: false, timeoutMs })
       .catch(async (error) => {
         if (!(error instanceof NotReadyError)) throw error;
@@ -143,13 +169,18 @@ class Check {
         throw new Error(await diagnose(message, error), { cause: error });
       });
 
-    const behavior = await learnBehavior(config.requests, objects, copy, this.learnDeps).catch(
-      async (error) => {
-        if (this.deps.signal.aborted) throw error;
-        throw new Error(await diagnose(errorMessage(error), copy), { cause: error });
-      },
-    );
-    return { copy, behavior };
+    try {
+      const requests = await chooseRequests(config.requests, objects, deployed, this.learnDeps);
+      const copy = await this.copies.update(deployed, timeoutMs);
+      this.images = listRunningImages(this.copies.listPods(copy.placement));
+      if (requests.length > 0) {
+        this.progress("Calibrating the load, and running it without a fault");
+      }
+      return { copy, behavior: await learnBehavior(requests, config, copy, this.learnDeps) };
+    } catch (error) {
+      if (this.deps.signal.aborted) throw error;
+      throw new Error(await diagnose(errorMessage(error), deployed), { cause: error });
+    }
   }
 
   /** Chooses the scenarios, and prints the plan. */
@@ -161,10 +192,6 @@ class Check {
     const problem = findCopyProblem(objects);
     this.maxLanes = problem ? 1 : limitLanes(this.input.maxLanes, pods);
 
-    for (const { id, object } of workloads) {
-      const reason = findRolloutProblem(object);
-      if (reason) this.note(`Rollouts of ${id} aren't checked, because ${reason}`);
-    }
     if (scenarios.some(({ type }) => type === "power-failure")) {
       this.note(
         `The power failure ends after ${POWER_FAILURE_MS / 1000} s. Kubernetes would replace the node's pods five minutes later, which is not measured`,
@@ -173,14 +200,8 @@ class Check {
 
     const pace = this.maxLanes > 1 ? `up to ${this.maxLanes} at a time` : "one at a time";
     this.facts = [
-      [
-        "Workloads",
-        workloads.map(({ id, replicas }) => `${id} (${formatCount(replicas, "pod")})`).join(", "),
-      ],
-      [
-        "Requests",
-        `${behavior.requests.map(describeRequest).join(", ")}; ${config.perSecond} per second`,
-      ],
+      ["Workloads", describeWorkloads(workloads)],
+      ...describeLoad(behavior, config),
       [
         "Calls",
         behavior.calls.map(({ from, to }) => `${from} -> ${to}`).join(", ") || "none were seen",
@@ -219,10 +240,12 @@ class Check {
   }
 
   /** Repeats scenarios with the findings' patches, to test whether the patches work. */
-  proveFixes(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
-    return proveFixes(this.findings, scenarios, this.input.objects, {
-      onRound: (findings) =>
-        this.progress(`Repeating with patches for ${findings.map(({ id }) => id).join(", ")}`),
+  testHypotheses(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
+    return testHypotheses(this.findings, scenarios, this.input.objects, {
+      onRound: (attempts) =>
+        this.progress(
+          `Trying ${attempts.map(({ hypothesis }) => hypothesis.change).join(", and ")}`,
+        ),
       rerun: async (objects, selected) => {
         await this.lanes?.close();
         const pool = new CopyPool(objects, this.createPoolDeps(behavior));
@@ -232,7 +255,11 @@ class Check {
     });
   }
 
-  async buildReport(): Promise<Report> {
+  async buildReport({ workloads }: Copy, behavior: Behavior): Promise<Report> {
+    const { name, commit, config, substitutions, upgradeHooks } = this.input;
+    const gaps = listGaps({ workloads, behavior, upgradeHooks, results: this.results }, config);
+    const results = markPartial(this.results, gaps);
+
     const { clock, control, signal } = this.deps;
     const { distribution } = this.status;
     const blocked = await control.listBlockedEgress();
@@ -240,11 +267,13 @@ class Check {
     if (blockedNote) this.note(blockedNote);
 
     return {
-      name: this.input.name,
+      name,
       date: rfc3339(clock.now()),
-      verdict: signal.aborted ? "aborted" : decideVerdict(this.results),
+      verdict: signal.aborted ? "aborted" : decideVerdict(results, this.findings),
       plan: this.facts,
       conditions: [
+        ...(commit ? [["Commit", commit] as Fact] : []),
+        ["Images", this.images.join(", ")],
         [
           "Cluster",
           `${distribution}, ${formatCount(this.listWorkers().length, "worker")}, nftables mode, upstream's timing`,
@@ -252,7 +281,9 @@ class Check {
       ],
       notes: [...this.notes],
       blockedEgress: blocked.destinations,
-      results: this.results,
+      substitutions,
+      gaps,
+      results,
       findings: this.findings,
     };
   }

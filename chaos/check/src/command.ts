@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { isAbsolute } from "node:path";
-import { raceAbort } from "@flotilla/base";
+import { raceAbort, shellQuote } from "@flotilla/base";
 import { type ClusterAccess, EXIT_CODES, escapeUnprintable } from "@flotilla/chaos-runner";
 import { getOwnInstall } from "@flotilla/cluster-client/cluster-build.ts";
 import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
@@ -28,15 +28,27 @@ import { DISTRIBUTED_COMPONENTS } from "@flotilla/cluster-spec";
 import { getOfficialImage, resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import { nodeEnvironment } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { createTerminalLogger, describeError } from "@flotilla/process/terminal.ts";
-import { type AppDeps, type CheckRequest, checkOnCluster, readInput } from "./app.ts";
+import { writeCheckFile } from "./adapt/check-file.ts";
+import type { Adaptation } from "./adapt/index.ts";
+import {
+  type AppDeps,
+  type CheckRequest,
+  checkOnCluster,
+  formatSubstitutions,
+  readInput,
+} from "./app.ts";
 import { listImages } from "./input/references.ts";
 
 const MAX_DEFAULT_LANES = 4;
 const DEFAULT_TIMEOUT_SECONDS = 300;
+const DEFAULT_CHECK_FILE = "check.yaml";
 
 /** The argument and the flags of `flotilla check`. */
 export interface CheckOptions extends CommonOptions, TemporaryClusterFlags {
   path?: string;
+  recursive?: boolean;
+  init?: boolean;
+  dryRun?: boolean;
   namespace?: string;
   values?: string[];
   set?: string[];
@@ -67,17 +79,17 @@ export async function check(context: Context, options: CheckOptions): Promise<nu
 
     // The input is read first, so that no cluster is created if the input is invalid.
     const input = await raceAbort(signal, readInput(request, deps));
-    await using cluster = await createCluster(
-      context,
-      options,
-      settings,
-      listImages(input.objects),
-    );
+    (options.dryRun && !request.isJson ? deps.print : deps.printErr)(formatSubstitutions(input));
+    if (options.init) return initialize(options.config ?? DEFAULT_CHECK_FILE, input, deps);
+
+    await using cluster = await createCluster(context, options, settings, input);
 
     const { controlSocket, kubeconfig } = cluster;
     const access = { controlSocket, kubeconfig, running: getRunningDirectory(cluster.settings) };
     const code = await checkOnCluster(request, access, input, deps);
-    if (code !== EXIT_CODES.aborted) context.printErr(formatFileHint(hostEnv, request.reports));
+    if (code !== EXIT_CODES.aborted && !options.dryRun) {
+      context.printErr(formatFileHint(hostEnv, request.reports));
+    }
     return code;
   } catch (error) {
     deps.printErr(`ABORTED: ${signal.aborted ? "interrupted" : describeError(error)}\n`);
@@ -85,6 +97,13 @@ export async function check(context: Context, options: CheckOptions): Promise<nu
   } finally {
     signal.removeEventListener("abort", noteInterruption);
   }
+}
+
+/** Writes a check file, for `--init`. */
+function initialize(file: string, adaptation: Adaptation, { print }: AppDeps): number {
+  writeFileSync(file, writeCheckFile(adaptation), { flag: "wx" });
+  print(`Wrote ${file}. Correct its values, and run the check with --config ${shellQuote(file)}\n`);
+  return 0;
 }
 
 function buildDeps(context: Context): AppDeps {
@@ -112,6 +131,8 @@ function validateOptions({
   values,
   set,
   config,
+  init,
+  dryRun,
   loadImage = [],
 }: CheckOptions): void {
   if (!path && !namespace) {
@@ -120,7 +141,15 @@ function validateOptions({
   if (!path && (values || set)) {
     throw new UsageError("--values and --set need the path of a Helm chart");
   }
-  const missing = [config, ...loadImage].find((file) => file && !existsSync(file));
+  if (init && dryRun) throw new UsageError("--init and --dry-run can't be combined");
+  if (init && existsSync(config ?? DEFAULT_CHECK_FILE)) {
+    throw new UsageError(
+      `${config ?? DEFAULT_CHECK_FILE} already exists; name a new file with --config`,
+    );
+  }
+  const missing = [init ? undefined : config, ...loadImage].find(
+    (file) => file && !existsSync(file),
+  );
   if (missing) throw new UsageError(`${missing}: no such file`);
 }
 
@@ -147,12 +176,12 @@ async function findSource(
   });
 }
 
-/** Creates the temporary cluster for a check, with the images that the check needs. */
+/** Creates the temporary cluster for a check, with the nodes and images that it needs. */
 function createCluster(
   context: Context,
-  { upstream: source, loadImage, keep, allowEgress }: CheckOptions,
+  { upstream: source, loadImage, keep, allowEgress, dryRun }: CheckOptions,
   userSettings: Settings,
-  images: string[],
+  { objects, cluster: { workers, capacity, cloudZones } }: Adaptation,
 ): Promise<TemporaryCluster> {
   const upstream = source ? resolveSource(source, ".") : undefined;
   const isRelease = upstream !== undefined && !isAbsolute(upstream);
@@ -160,16 +189,21 @@ function createCluster(
     ? DISTRIBUTED_COMPONENTS.map((name) => getOfficialImage(name, upstream))
     : [];
 
+  // Upstream's kubelet can only report what the host has.
+  const resources = Object.entries(upstream ? {} : capacity).map((pair) => pair.join("="));
+  const kubelet = resources.length > 0 ? { "node-capacity": resources.join() } : undefined;
+
   return createTemporaryCluster(context, {
     purpose: "check",
     userSettings,
     config: {
       controlPlanes: 1,
-      workers: 3,
+      workers: workers.length,
+      cloud: cloudZones && { zones: cloudZones, nodeGroups: [] },
       upstream,
-      flags: { kubeProxy: { "proxy-mode": "nftables" } },
+      flags: { kubeProxy: { "proxy-mode": "nftables" }, kubelet },
     },
-    images: [...images, ...componentImages],
+    images: [...(dryRun ? [] : listImages(objects)), ...componentImages],
     imageArchives: loadImage,
     keep,
     allowEgress,
@@ -185,14 +219,16 @@ function buildRequest(
   const { path, values = [], set = [] } = options;
   return {
     path,
+    recursive: options.recursive ?? false,
     namespace: options.namespace,
     source,
     helmArgs: [...values.map((file) => `--values=${file}`), ...set.map((pair) => `--set=${pair}`)],
-    configFile: options.config,
+    configFile: options.init ? undefined : options.config,
     requests: options.request ?? [],
     scenarios: (options.scenario ?? []).flatMap((list) => list.split(",")),
     maxLanes: options.parallel ?? Math.min(MAX_DEFAULT_LANES, availableParallelism() + 1),
     provesFixes: options.proof ?? true,
+    isDryRun: options.dryRun ?? false,
     timeoutMs: (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000,
     reports: getReportDirectory(settings, options.report),
     isJson: settings.output === "json",

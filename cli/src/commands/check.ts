@@ -13,12 +13,13 @@ export function checkCommand(program: Command, context: Context): void {
   temporaryClusterOptions(common(program.command("check [path]")))
     .summary("Find out whether an application survives rollouts, drains and failures")
     .description(
-      "Creates a temporary cluster that reaches nothing outside, and deploys a copy of an application there: from a manifest, a directory of them, a kustomization or a Helm chart, or from a namespace of your cluster, which is only read. It runs ordinary operations and failures under load, names the cause of each failed request, and proves the patches that it proposes. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
+      "Creates a temporary cluster that reaches nothing outside, and deploys a copy of an application there: from a manifest, a directory of them, a kustomization or a Helm chart, or from a namespace of your cluster, which is only read. It adapts production's manifests, runs ordinary operations and failures under load, tests the patches that could explain the failed requests, and says what it didn't check. The exit code is 0 for passed, 1 for failed, 2 for inconclusive, 3 for aborted, and 4 for passed in part.",
     )
     .option(
       "-n, --namespace <namespace>",
       "the namespace to copy; with a path, that of the objects that name none",
     )
+    .option("-R, --recursive", "also read the manifests in the directory's subdirectories")
     .option("-f, --values <file>", "values for a Helm chart; can be repeated", collect)
     .option("--set <key=value>", "a value for a Helm chart; can be repeated", collect)
     .option(
@@ -26,7 +27,15 @@ export function checkCommand(program: Command, context: Context): void {
       'a request to send, such as /cart or "POST web:8080/cart"; can be repeated',
       collect,
     )
-    .option("--config <file>", "a file with requests, limits and accepted findings")
+    .option(
+      "--config <file>",
+      "a file with requests, limits, accepted findings, and what the manifests lack",
+    )
+    .option("--init", "only write that file, with everything that is missing (default: check.yaml)")
+    .option(
+      "--dry-run",
+      "only show the adaptation and the plan, and start the pods without their images",
+    )
     .option(
       "--scenario <name>",
       "run only this scenario or type, such as rollout-web or drain; can be repeated",

@@ -46,7 +46,10 @@ export interface TemporaryClusterOptions extends TemporaryClusterFlags {
   /** The user's cluster, which need not exist. It provides images and registry settings. */
   userSettings: Settings;
   /** What differs from the defaults of `flotilla up`. */
-  config?: Pick<ClusterPatch, "controlPlanes" | "workers" | "upstream" | "failover" | "flags">;
+  config?: Pick<
+    ClusterPatch,
+    "controlPlanes" | "workers" | "upstream" | "failover" | "flags" | "cloud"
+  >;
   /** Creates the cluster from an exported snapshot, as `flotilla up --from` does. */
   cloneFrom?: {
     /**

@@ -48,6 +48,23 @@ metadata: {name: web}
 spec: {parentRefs: [{name: shop}], rules: [{backendRefs: [{name: web, port: 80}]}]}
 `;
 
+const PRODUCTION = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {storageClassName: gp3, accessModes: [ReadWriteOnce], resources: {requests: {storage: 500Gi}}}
+---
+apiVersion: external-secrets.io/v1
+kind: ExternalSecret
+metadata: {name: env}
+spec: {data: [{secretKey: TOKEN, remoteRef: {key: shop}}]}
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: web}
+spec: {hosts: [shop.test], gateways: [edge], http: [{route: [{destination: {host: web}}]}]}
+`;
+
 describe("flotilla check", () => {
   const cluster = new TestCluster("check");
 
@@ -93,8 +110,8 @@ describe("flotilla check", () => {
         const { code, report, ids, stderr } = await check(join(EXAMPLES, "flaws", flaw), ...flags);
 
         assert.deepEqual([code, ids], [1, [`${flaw}-web`]], stderr);
-        const { proof } = report.findings[0];
-        if (i === 1) assert.equal(proof?.after.verdict, hasPatch ? "passed" : undefined, stderr);
+        const helpful = report.findings[0].trials.find(({ outcome }: any) => outcome === "helped");
+        if (i === 1) assert.equal(helpful?.after.verdict, hasPatch ? "passed" : undefined, stderr);
       });
     }
   }
@@ -158,7 +175,31 @@ describe("flotilla check", () => {
     const { ids, report, stderr } = await check(file, "--scenario=rollout");
     assert.match(report.plan.Requests, /through the Gateway/, stderr);
     assert.deepEqual([ids, report.scenarios.length], [["no-readiness-probe-web"], 2], stderr);
-    assert.equal(report.findings[0].proof.after.verdict, "passed", stderr);
+    assert.equal(report.findings[0].certainty, "proved", stderr);
+  });
+
+  test("production's manifests are adapted, and their volume blocks a rollout", async () => {
+    const manifests = await cluster.kubectl("kustomize", REPAIRED);
+    const objects = parseAllDocuments(manifests).map((each) => each.toJS());
+    const { spec } = objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === "web");
+    const pod = spec.template.spec;
+    Object.assign(pod, { nodeSelector: { pool: "apps" }, priorityClassName: "high", serviceAccountName: "web" });
+    Object.assign(pod.containers[0], { envFrom: [{ secretRef: { name: "env" } }], resources: { requests: { cpu: "30" } } });
+    spec.replicas = 1;
+    delete pod.topologySpreadConstraints;
+    pod.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data" } });
+    pod.containers[0].volumeMounts.push({ name: "data", mountPath: "/data" });
+
+    const file = join(cluster.home, "production.yaml");
+    writeFileSync(file, [...objects.map((each) => stringify(each)), PRODUCTION].join("\n---\n"));
+    const config = `--config=${join(cluster.home, "check.yaml")}`;
+    await cluster.flotilla(["check", file, config, "--init"]);
+    assert.match((await cluster.tryFlotilla(["check", file, config, "--init"])).stderr, /already exists/);
+    assert.match(await cluster.flotilla(["check", file, config, "--dry-run"], { timeoutMs: TIMEOUT_MS }), /3 pods started/);
+
+    const { ids, report, stderr } = await check(file, config, "--scenario=rollout-web", "--no-proof");
+    assert.deepEqual(ids, ["volume-attached-elsewhere-web"], stderr);
+    assert.match(report.plan.Requests, /shop.test\/ through the Ingress/);
   });
 
   /** Starts a check in a process group of its own, and resolves once that drains a node. */

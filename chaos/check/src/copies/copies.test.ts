@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import {
   ClusterRoles,
+  Jobs,
   type KubeObject,
   Namespaces,
   type Pod,
@@ -24,13 +26,13 @@ const service = (namespace: string) => ({
   apiVersion: "v1",
   kind: "Service",
   metadata: { name: "web", namespace },
+  spec: { ports: [{ port: 80 }] },
 });
 
 /** Deploys a copy. No pod ever runs here, so a copy stays until it is removed. */
 async function deploy(objects: KubeObject[], prepare: (api: FakeApiClient) => void) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  api.react("patch", Services.resource, () => ({ metadata: {} }));
   prepare(api);
 
   const copies = new Copies("check-x", {
@@ -70,7 +72,6 @@ test("a pod that has no node for a moment doesn't fail a copy that starts slowly
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const metadata = { name: "db", namespace: "shop" };
-  api.react("patch", Services.resource, () => ({ metadata: {} }));
   api.seed(StatefulSets, { metadata, spec: { replicas: 1, selector: {}, template: {} } });
 
   const owner = {
@@ -98,9 +99,59 @@ test("a pod that has no node for a moment doesn't fail a copy that starts slowly
   const signal = new AbortController().signal;
   const copies = new Copies("check-x", { clock, api, discoverKinds, listPods, note() {}, signal });
 
+  const advance = async () => {
+    for (let i = 0; i < 240; i++) {
+      await setImmediate();
+      await clock.advanceAsync(250);
+    }
+  };
   const [{ workloads }] = await Promise.all([
     copies.deploy([service("shop")], { isExtra: false, timeoutMs: 60_000 }),
-    clock.advanceAsync(60_000),
+    advance(),
   ]);
   assert.equal(workloads.length, 1);
+});
+
+test("hooks run in the order of their weights, and the first that fails ends the installation", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const created: string[] = [];
+  api.react("get", Jobs.resource, () => {
+    created.push(
+      api.all(Jobs).find(({ metadata }) => !created.includes(metadata.name))?.metadata.name ?? "",
+    );
+    const type = created.at(-1) === "broken" ? "Failed" : "Complete";
+    return { metadata: {}, status: { conditions: [{ type, status: "True" }] } };
+  });
+  const hook = (name: string, event: string, weight: number) => {
+    const annotations = { "helm.sh/hook": event, "helm.sh/hook-weight": String(weight) };
+    return {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name, namespace: "shop", annotations },
+      spec: {
+        template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } },
+      },
+    };
+  };
+
+  const copies = new Copies("check-x", {
+    clock,
+    api,
+    discoverKinds: async () => [Jobs] as object as ServedKind[],
+    listPods: () => [],
+    note() {},
+    signal: new AbortController().signal,
+  });
+  const objects = [
+    hook("never", "post-install", 1),
+    hook("broken", "post-install", -9),
+    hook("ten", "pre-install", 10),
+    hook("two", "pre-install", 2),
+  ];
+  await assert.rejects(
+    copies.deploy(objects, { isExtra: false, timeoutMs: 0 }),
+    /the hook Job broken has failed/,
+  );
+  assert.deepEqual([created, api.all(Jobs).length], [["two", "ten", "broken"], 3]);
 });

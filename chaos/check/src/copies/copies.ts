@@ -1,6 +1,8 @@
 import {
   ignoreNotFound,
   isApiError,
+  isConditionTrue,
+  Jobs,
   type KubeObject,
   Namespaces,
   type Pod,
@@ -9,11 +11,18 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { type Clock, errorMessage, retry, sleep, waitFor } from "@flotilla/base";
-import { findWorkload, isSameWorkload, nameList } from "@flotilla/chaos-experiment";
+import { findWorkload, nameList } from "@flotilla/chaos-experiment";
 import { findServedKind, isReady, unreadyPod } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
-import { type Placement, placeNamespace, type Workload } from "../model/application.ts";
+import { findHook } from "../adapt/hooks.ts";
+import {
+  findOwner,
+  isPlacedAs,
+  type Placement,
+  STAND_IN_LABEL,
+  type Workload,
+} from "../model/application.ts";
 import { describeObject, listNamespaces, relocate } from "./relocate.ts";
 import { readWorkloads } from "./workloads.ts";
 
@@ -93,9 +102,11 @@ export class Copies {
   ): Promise<Copy> {
     const placement = await this.place(objects, isExtra);
     try {
-      await this.createAll(objects, placement);
+      await this.createAll(objects, placement, timeoutMs);
     } catch (error) {
-      if (!this.deps.signal.aborted) await this.remove(placement);
+      if (!this.deps.signal.aborted && !(error instanceof NotReadyError)) {
+        await this.remove(placement);
+      }
       throw error;
     }
     return this.waitUntilReady(placement, timeoutMs);
@@ -119,6 +130,14 @@ export class Copies {
     }
 
     if (restarted.length > 0) await sleep(clock, POLL_INTERVAL_MS, signal);
+    return this.waitUntilReady(placement, timeoutMs);
+  }
+
+  /**
+   * Reads a copy's workloads again, because an operator may have added pods.
+   * @throws NotReadyError
+   */
+  update({ placement }: Copy, timeoutMs: number): Promise<Copy> {
     return this.waitUntilReady(placement, timeoutMs);
   }
 
@@ -157,7 +176,11 @@ export class Copies {
     return { namespaces: new Map(namespaces), ...(isExtra && { hostPrefix: prefix }) };
   }
 
-  private async createAll(objects: readonly KubeObject[], placement: Placement): Promise<void> {
+  private async createAll(
+    objects: readonly KubeObject[],
+    placement: Placement,
+    timeoutMs: number,
+  ): Promise<void> {
     for (const [written, name] of placement.namespaces) {
       const { labels, annotations } =
         objects.find(({ kind, metadata }) => kind === "Namespace" && metadata.name === written)
@@ -167,9 +190,7 @@ export class Copies {
     }
 
     let kinds = await this.deps.discoverKinds();
-    const rank = (object: KubeObject) =>
-      findServedKind(kinds, object) ? Number(LAST_KINDS.test(object.kind ?? "")) : 2;
-    for (const object of relocate(objects, placement).sort((a, b) => rank(a) - rank(b))) {
+    for (const object of sortForCreation(relocate(objects, placement), kinds)) {
       this.deps.signal.throwIfAborted();
       const type = await retry(this.deps.clock, CREATE_RETRY, async (attempt) => {
         if (attempt > 0) kinds = await this.deps.discoverKinds();
@@ -178,7 +199,51 @@ export class Copies {
       await this.create(type, object, placement).catch((error) => {
         throw new Error(`${describeObject(object)}: ${errorMessage(error)}`, { cause: error });
       });
+
+      if (findHook(object)) await this.waitForHook(object, placement, timeoutMs);
+      // The database that a stand-in replaces is there before the application starts.
+      if (type.kind === "StatefulSet" && object.metadata.labels?.[STAND_IN_LABEL]) {
+        await this.waitUntilReady(placement, timeoutMs);
+      }
     }
+  }
+
+  /**
+   * Waits until a hook's Job or Pod has completed, as Helm does.
+   * @throws NotReadyError if it fails or takes too long
+   */
+  private async waitForHook(
+    hook: KubeObject,
+    placement: Placement,
+    timeoutMs: number,
+  ): Promise<void> {
+    const { api, clock, signal } = this.deps;
+    const { name = "", namespace } = hook.metadata;
+    const readPhase = async () => {
+      if (hook.kind === "Pod") return (await api.get(Pods, name, { namespace })).status?.phase;
+      const job = await api.get(Jobs, name, { namespace }).catch(ignoreNotFound);
+      // A Job whose TTL is 0 is deleted as soon as it has finished.
+      if (!job || isConditionTrue(job.status?.conditions, "Complete")) return "Succeeded";
+      return isConditionTrue(job.status?.conditions, "Failed") ? "Failed" : undefined;
+    };
+
+    let progressedMs = clock.monotonic();
+    const phase = await waitFor(
+      clock,
+      { timeoutMs, intervalMs: POLL_INTERVAL_MS, signal },
+      async () => {
+        const phase = await readPhase();
+        if (phase === "Succeeded" || phase === "Failed") return phase;
+        if (!this.listPods(placement).some((pod) => !findOwner(pod) && isStuck(pod))) {
+          progressedMs = clock.monotonic();
+        }
+        return clock.monotonic() - progressedMs > STUCK_MS ? "Stuck" : undefined;
+      },
+    );
+    signal.throwIfAborted();
+    if (phase === "Succeeded") return;
+    const problem = phase === "Failed" ? "has failed" : "doesn't complete";
+    throw new NotReadyError(`the hook ${describeObject(hook)} ${problem}`, placement);
   }
 
   private async create(type: ServedKind, object: KubeObject, placement: Placement): Promise<void> {
@@ -186,12 +251,17 @@ export class Copies {
     const { name = "", namespace } = object.metadata;
 
     if (namespace) {
-      // Applying also works for the default ServiceAccount, which a controller may have created.
-      const options = { namespace, fieldManager: "flotilla-check", force: true };
-      const isRetriable = (error: unknown) => type.kind === "Pod" && isApiError(error, "Forbidden");
       const { resourceVersion, uid, managedFields, ownerReferences, ...metadata } = object.metadata;
-      await retry(clock, { ...CREATE_RETRY, isRetriable }, () =>
-        api.patch(type, name, { type: "apply", body: { ...object, metadata } }, options),
+      const body = { ...object, metadata };
+      const isRetriable = (error: unknown) => type.kind === "Pod" && isApiError(error, "Forbidden");
+      // Server-side apply would reject what `kubectl apply` and Helm accept, such as a variable
+      // that is set twice.
+      await retry(clock, { ...CREATE_RETRY, isRetriable }, () => api.create(type, body)).catch(
+        (error) => {
+          // A controller may have created it, such as the default ServiceAccount.
+          if (!isApiError(error, "AlreadyExists")) throw error;
+          return api.patch(type, name, { type: "merge", body }, { namespace });
+        },
       );
       return;
     }
@@ -223,12 +293,11 @@ export class Copies {
 
     const polling = { timeoutMs, intervalMs: POLL_INTERVAL_MS, signal };
     const copy = await waitFor(clock, polling, async () => {
-      const workloads = await readWorkloads(api, placement);
       const pods = this.listPods(placement);
+      const workloads = await readWorkloads(api, placement, pods);
 
       const missing = workloads.flatMap((workload) => {
-        const ref = { ...workload, namespace: placeNamespace(placement, workload.namespace) };
-        const own = pods.filter((pod) => isSameWorkload(ref, findWorkload(pod)));
+        const own = pods.filter((pod) => isPlacedAs(workload, placement, findOwner(pod)));
         const unready = own.filter((pod) => !isReady(pod) && pod.status?.phase !== "Failed");
         if (unready.length > 0) return unready.map(unreadyPod);
         return own.length < workload.replicas ? `${workload.id} (no pod was created)` : [];
@@ -238,7 +307,7 @@ export class Copies {
       problem =
         workloads.length > 0
           ? `these are not ready: ${nameList(missing)}`
-          : "there is no Deployment, StatefulSet or DaemonSet with pods";
+          : "nothing runs pods, other than Jobs";
       // A StatefulSet's next pod has no node for a moment, however long the others have taken.
       if (pods.length > 0 && !pods.some(isStuck)) progressedMs = clock.monotonic();
       if (clock.monotonic() - progressedMs > STUCK_MS) throw notReady();
@@ -267,6 +336,30 @@ export class Copies {
       return found.every((object) => object === undefined);
     });
   }
+}
+
+/**
+ * Sorts objects into the order of an installation: what pods need, the stand-ins, the hooks that
+ * come first, the workloads, custom resources, and the remaining hooks. Hooks with the same weight
+ * are sorted by name, as in Helm.
+ */
+function sortForCreation(
+  objects: readonly KubeObject[],
+  kinds: readonly ServedKind[],
+): KubeObject[] {
+  const getStage = (object: KubeObject) => {
+    const hook = findHook(object);
+    if (hook) return hook.phase === "pre" ? 2 : 5;
+    if (!findServedKind(kinds, object)) return 4;
+    if (!LAST_KINDS.test(object.kind ?? "")) return 0;
+    return object.metadata.labels?.[STAND_IN_LABEL] ? 1 : 3;
+  };
+  const compareHooks = (a: KubeObject, b: KubeObject) =>
+    findHook(a)
+      ? (findHook(a)?.weight ?? 0) - (findHook(b)?.weight ?? 0) ||
+        (a.metadata.name ?? "").localeCompare(b.metadata.name ?? "", "en")
+      : 0;
+  return objects.toSorted((a, b) => getStage(a) - getStage(b) || compareHooks(a, b));
 }
 
 const listStatuses = ({ status }: Pod) => [

@@ -1,6 +1,7 @@
 // Rewrites manifests, so that a copy neither collides with the original nor calls it. Pure.
 import {
   type CronJob,
+  getApiGroup,
   getSchemaName,
   type Ingress,
   isObject,
@@ -147,12 +148,14 @@ const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
 export const canApply = (objects: readonly KubeObject[], { type, object }: Patch): boolean =>
   objects.some((each) => isSameObject(each, object)) === (type === "strategic");
 
-export function applyPatch(objects: readonly KubeObject[], patch: Patch): KubeObject[] {
+export function applyPatch(objects: readonly KubeObject[], patch: Patch): readonly KubeObject[] {
   if (patch.type === "new") return [...objects, patch.object];
 
   const { apiVersion = "", kind = "", ...change } = patch.object;
-  const [group = "", version = ""] = apiVersion.split("/");
-  const schema = findStruct(getSchemaName(resourceType(group, version, "", kind)));
+  const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
+  const schema = findStruct(
+    getSchemaName(resourceType(getApiGroup(apiVersion), version, "", kind)),
+  );
   // It works on objects of any kind.
   const apply = (object: KubeObject) =>
     applyStrategicPatch(schema, object as never, change as never) as never;

@@ -48,13 +48,26 @@ export const livenessChecksDependency = defineDiagnosis({
       const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;
       const livenessProbe = { httpGet: null, exec: null, grpc: null, tcpSocket: { port } };
       const canPatch = container && port !== undefined && !container.livenessProbe?.tcpSocket;
+      const advice =
+        "Let the liveness probe check only the process itself. A restart doesn't repair a dependency, and its backoff prolongs the outage.";
+      const caveat = "A probe of the port doesn't notice a server that hangs";
       return {
         workload: workload.id,
         failures: failures.filter(({ startMs }) => startMs > evidence.faultEndMs),
         text: `the kubelet restarted ${first.pod.name} because its liveness probe failed while ${describeOutage(evidence)}`,
-        advice:
-          "Let the liveness probe check only the process itself. A restart doesn't repair a dependency, and its backoff prolongs the outage.",
-        ...(canPatch && { patches: [patchContainer(workload, container, { livenessProbe })] }),
+        isObserved: true,
+        ...(canPatch
+          ? {
+              hypotheses: [
+                {
+                  change: "a liveness probe of the port only",
+                  advice,
+                  caveat,
+                  patches: [patchContainer(workload, container, { livenessProbe })],
+                },
+              ],
+            }
+          : { advice }),
       };
     }),
 });
@@ -74,6 +87,7 @@ export const exitsWithoutDependency = defineDiagnosis({
       return {
         workload: id,
         failures: failures.filter(({ startMs }) => startMs > evidence.faultEndMs),
+        isObserved: true,
         text: `${first.name} ${how} while ${describeOutage(evidence)}`,
         advice:
           "The code must keep running, fail the requests that it can't serve, and retry. Each exit doubles the kubelet's backoff, up to five minutes.",
@@ -136,6 +150,7 @@ export const noClientTimeout = defineDiagnosis({
     return callers.slice(0, 1).map(({ id }) => ({
       workload: id,
       failures: timeouts,
+      isObserved: callers.length === 1,
       text: `${names} kept them waiting for more than ${limit} while ${describeOutage(evidence)}`,
       advice: `The code must give its calls to ${target.id} a timeout of less than ${limit}. If your users wait longer, raise limits.timeout.`,
     }));

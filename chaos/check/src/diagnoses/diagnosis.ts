@@ -5,7 +5,7 @@ import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
 
 /** Everything that is known about one run of a scenario. Times are on the monotonic clock. */
-export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
+export interface Evidence extends Pick<Behavior, "calls" | "reached" | "baseline"> {
   scenario: Scenario;
   /** The application's workloads, with the pods that they had during the run. */
   workloads: readonly ObservedWorkload[];
@@ -22,12 +22,18 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
   blocked: readonly Problem[];
   /** Whether all requests and workloads worked again in the end. */
   hasRecovered: boolean;
+  /** The number of requests that were sent. */
+  requests: number;
+  /** All failed requests, including those that other diagnoses explain. */
+  failures: readonly Sample[];
   /** The time after which a request counts as failed. */
   requestTimeoutMs: number;
 }
 
 export interface ObservedWorkload extends Workload {
   pods: readonly PodRecord[];
+  /** Why a pod couldn't be created during the run. */
+  creationError?: string | undefined;
 }
 
 /** A change to the manifests. */
@@ -37,6 +43,19 @@ export interface Patch {
   object: KubeObject;
 }
 
+/** A change to the manifests that should remove a flaw. The check tries whether it does. */
+export interface Hypothesis {
+  /** The change, as a phrase such as "a preStop hook on fpm". */
+  change: string;
+  /** What to change, in sentences. */
+  advice: string;
+  patches: Patch[];
+  /** What else the patches change that no request exercises, as a sentence without a period. */
+  caveat?: string;
+  /** The cause that is shown if the patches help, if that isn't the diagnosis's own. */
+  proves?: "no-prestop" | "no-readiness-probe" | "grace-period-too-short";
+}
+
 export interface Explanation {
   /** The ID of the workload to change. */
   workload?: string;
@@ -44,10 +63,12 @@ export interface Explanation {
   failures: readonly Sample[];
   /** What the evidence shows, as a clause without a period. */
   text: string;
-  /** What to change, in sentences. */
+  /** Whether the evidence shows the cause directly. Otherwise the cause only fits the times. */
+  isObserved?: boolean;
+  /** The patches to try, the most likely first. */
+  hypotheses?: Hypothesis[];
+  /** What to change if no patch helps, in sentences. */
   advice?: string;
-  /** The patches that implement the advice, if the manifests can. */
-  patches?: Patch[];
 }
 
 export interface Diagnosis<Name extends string = string> {
@@ -55,6 +76,8 @@ export interface Diagnosis<Name extends string = string> {
   readonly name: Name;
   /** Whether no change to the application could have prevented it. */
   readonly isUnavoidable?: true;
+  /** Whether it keeps a rollout or a drain from completing. */
+  readonly isBlocking?: true;
   /**
    * Returns an explanation for each occurrence of the cause. It must be pure.
    * @param failures the failed requests that no earlier diagnosis has explained

@@ -97,3 +97,6 @@ export const selectWorstPod = (matches: readonly Match[]): Match[] =>
 
 export const listFailures = (matches: readonly Match[]): Sample[] =>
   matches.map(({ failure }) => failure);
+
+export const isRollout = ({ scenario }: Evidence): boolean =>
+  scenario.type === "rollout" || scenario.type === "broken-rollout";

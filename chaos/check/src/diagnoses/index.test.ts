@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
-import type { Deployment, PodDisruptionBudget } from "@flotilla/api";
+import type { Deployment, PodDisruptionBudget, Service } from "@flotilla/api";
 import type { Sample } from "@flotilla/chaos-runner";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { applyPatch } from "../copies/relocate.ts";
-import type { PodRecord } from "../model/records.ts";
+import type { Obstacle, PodRecord } from "../model/records.ts";
 import {
+  BASELINE,
   BEFORE_MS,
   connect,
   createEvidence,
@@ -17,8 +18,9 @@ import {
   fail,
 } from "../testing/fixtures.ts";
 import type { Evidence } from "./diagnosis.ts";
-import { diagnose, FINDING_NAMES } from "./index.ts";
+import { diagnose as diagnoseAll, FINDING_NAMES } from "./index.ts";
 
+const diagnose = (evidence: Evidence, failures: Sample[]) => diagnoseAll({ ...evidence, failures });
 const summarize = (evidence: Evidence, failures: Sample[]) =>
   diagnose(evidence, failures).map(({ name, failures }) => `${name} ${failures.length}`);
 
@@ -26,10 +28,12 @@ const summarize = (evidence: Evidence, failures: Sample[]) =>
 function diagnoseOne(evidence: Evidence, failures: Sample[], name: string) {
   assert.deepEqual(summarize(evidence, failures), [`${name} ${failures.length}`]);
   const [cause] = diagnose(evidence, failures);
-  const objects = (cause!.patches ?? []).reduce(applyPatch, [evidence.workloads[0]!.object]);
+  const patches = cause!.hypotheses?.[0]?.patches;
+  const objects = (patches ?? []).reduce(applyPatch, [evidence.workloads[0]!.object]);
   const { spec } = objects[0] as Deployment;
   return {
     ...cause!,
+    patches,
     objects,
     spec,
     pod: spec.template.spec!,
@@ -100,7 +104,9 @@ describe("shutdown", () => {
 
     assert.deepEqual(summarize(evidence, [fail(3000, 1000)]), ["requests-cut-off 1"]);
     assert.deepEqual(summarize(evidence, [fail(3998, 4, "HTTP 503")]), ["unknown 1"]);
-    assert.deepEqual(summarize(evidence, [fail(3990), fail(3994), fail(3998)]), ["unknown 3"]);
+    assert.deepEqual(summarize(evidence, [fail(3990), fail(3994), fail(3998)]), [
+      "keep-alive-pins-pod 3",
+    ]);
   });
 
   test("a killed pod has ignored SIGTERM if it still listened, and otherwise needs more time", () => {
@@ -114,6 +120,8 @@ describe("shutdown", () => {
     const { pod } = diagnoseOne(killed(1200), [fail(3000, 3000)], "grace-period-too-short");
     assert.equal(pod.terminationGracePeriodSeconds, 30);
 
+    diagnoseOne(killed(1200), [fail(5900, 100)], "keep-alive-pins-pod");
+
     const slowHook = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
     assert.match(diagnoseOne(killed(6100, slowHook), [], "grace-period-too-short").text, /preStop/);
 
@@ -121,6 +129,90 @@ describe("shutdown", () => {
       assert.deepEqual(summarize(killed(6100, {}, exits), []), []);
     }
   });
+
+  test("a container that exits before the others gets the hook, and not the one that has one", () => {
+    const exits = [{ ...exitAt(1000, 0)[0]!, container: "fpm" }, ...exitAt(4000, 0)];
+    const containers = [
+      { name: "web", lifecycle: { preStop: { sleep: { seconds: 3 } } } },
+      { name: "fpm" },
+    ];
+    const evidence = rollOut(deleted({}, { exits }), {}, { podSpec: { containers } });
+    const { pod } = diagnoseOne(evidence, [fail(1500, 5, "HTTP 502")], "container-exits-early");
+
+    assert.deepEqual(
+      pod.containers.map(({ lifecycle }) => lifecycle?.preStop?.sleep?.seconds),
+      [3, 5],
+    );
+    assert.deepEqual(summarize(evidence, [fail(9000, 5, "HTTP 502")]), ["unknown 1"]);
+  });
+
+  test("a caller that keeps connecting to a pod that is gone has stale addresses", () => {
+    const pod = deleted({ goneMs: 4500 });
+    const client = createPod("front-1");
+    const api = createWorkload("api", {
+      pods: [pod, createPod("api-2")],
+      service: { clusterIP: "None" },
+    });
+    const callUntil = (toMs: number) => {
+      const connections = refuse(pod, 4000, toMs).map((each) => ({
+        ...each,
+        client,
+        isToService: false,
+      }));
+      const workloads = [api, createWorkload("front", { pods: [client] })];
+      return diagnose(
+        createEvidence("rollout", "api", workloads, { connections }),
+        failBetween(4000, toMs),
+      );
+    };
+
+    const [cause, ...others] = callUntil(20_000);
+    assert.deepEqual([cause?.name, cause?.workload, others], ["stale-addresses", "front", []]);
+    const service = { ...api.services[0]!, apiVersion: "v1", kind: "Service" };
+    const [patched] = applyPatch([service], cause!.hypotheses![0]!.patches[0]!) as Service[];
+    assert.equal(patched?.spec?.clusterIP, undefined);
+    assert.deepEqual(
+      callUntil(4400).map(({ name }) => name),
+      ["no-prestop"],
+    );
+  });
+});
+
+test("a blocked rollout is explained by what its new pod waits for", () => {
+  const blocked = [{ kind: "unavailable", reason: "blocked", blocked: {} } as const];
+  const wait = (reason: Obstacle["reason"]) =>
+    rollOut(
+      createPod("web-new", { ready: [], obstacle: { reason, message: "why. preemption: no" } }),
+      { blocked },
+    );
+
+  const { text, spec } = diagnoseOne(wait("Unschedulable"), [], "unschedulable");
+  assert.deepEqual(
+    [text, spec.strategy?.rollingUpdate?.maxSurge],
+    ["no node accepts web-new: why", 0],
+  );
+  assert.equal(
+    diagnoseOne(wait("MultiAttach"), [], "volume-attached-elsewhere").spec.strategy?.type,
+    "Recreate",
+  );
+  diagnoseOne(
+    rollOut(createPod("web-1"), { blocked }, { creationError: "exceeded quota: pods" }),
+    [],
+    "quota-exceeded",
+  );
+  diagnoseOne(rollOut(createPod("web-1"), { blocked }), [], "operation-blocked");
+});
+
+test("failures like those of the control run are no finding, unless they are more frequent", () => {
+  const errors = (count: number, error = "HTTP 500") =>
+    Array.from({ length: count }, (_, i) => fail(i, 5, error));
+  const evidence = rollOut(createPod("web-1"), { baseline: { ...BASELINE, failures: errors(4) } });
+
+  assert.deepEqual(summarize(evidence, [...errors(40), ...errors(2, "HTTP 502")]), [
+    "background 40",
+    "unknown 2",
+  ]);
+  assert.deepEqual(summarize(evidence, errors(200)), ["unknown 200"]);
 });
 
 describe("startup", () => {
@@ -264,7 +356,10 @@ describe("outages", () => {
     const [cause, ...others] = diagnose(createEvidence("drain", undefined, [web], { blocked }), []);
 
     assert.deepEqual([cause?.name, others], ["budget-blocks-drain", []]);
-    assert.deepEqual(cause?.patches?.[0]?.object.metadata, { name: "all", namespace: "shop" });
+    assert.deepEqual(cause?.hypotheses?.[0]?.patches[0]?.object.metadata, {
+      name: "all",
+      namespace: "shop",
+    });
   });
 });
 

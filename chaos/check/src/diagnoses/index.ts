@@ -1,5 +1,11 @@
-import type { Sample } from "@flotilla/chaos-runner";
-import { budgetBlocksDrain, operationBlocked } from "./blocked.ts";
+import { background } from "./background.ts";
+import {
+  budgetBlocksDrain,
+  operationBlocked,
+  quotaExceeded,
+  unschedulable,
+  volumeAttachedElsewhere,
+} from "./blocked.ts";
 import {
   dependencyUnavailable,
   exitsWithoutDependency,
@@ -18,12 +24,15 @@ import {
   undetectedNode,
 } from "./outages.ts";
 import {
+  containerExitsEarly,
   gracePeriodTooShort,
   idleConnectionClosed,
+  keepAlivePinsPod,
   noPreStop,
   requestsCutOff,
   sigtermIgnored,
 } from "./shutdown.ts";
+import { staleAddresses } from "./stale-addresses.ts";
 import { noReadinessProbe } from "./startup.ts";
 import { unknown } from "./unknown.ts";
 
@@ -32,9 +41,15 @@ import { unknown } from "./unknown.ts";
  * before its symptoms: the only replica of a workload also refuses connections while it terminates.
  */
 const DIAGNOSES = [
+  background,
+
   budgetBlocksDrain,
+  unschedulable,
+  quotaExceeded,
+  volumeAttachedElsewhere,
   operationBlocked,
 
+  staleAddresses,
   noClientTimeout,
   livenessChecksDependency,
   exitsWithoutDependency,
@@ -53,10 +68,14 @@ const DIAGNOSES = [
   gracePeriodTooShort,
   sigtermIgnored,
   noPreStop,
+  containerExitsEarly,
+  keepAlivePinsPod,
   requestsCutOff,
   idleConnectionClosed,
 
   staleConntrackEntry,
+  // Next to a flaw's failures of the same kind, it couldn't tell its own.
+  background,
   unknown,
 ];
 
@@ -70,16 +89,17 @@ export const FINDING_NAMES = DIAGNOSES.filter(({ isUnavoidable }) => !isUnavoida
 export interface Cause extends Explanation {
   name: CauseName;
   isUnavoidable: boolean;
+  isBlocking?: true | undefined;
 }
 
 /** Explains every failed request of a run, and finds the flaws that have failed none. Pure. */
-export function diagnose(evidence: Evidence, failures: readonly Sample[]): Cause[] {
-  let unexplained = failures.toSorted((a, b) => a.startMs - b.startMs);
+export function diagnose(evidence: Evidence): Cause[] {
+  let unexplained = evidence.failures.toSorted((a, b) => a.startMs - b.startMs);
 
-  return DIAGNOSES.flatMap(({ name, isUnavoidable = false, explain }) => {
+  return DIAGNOSES.flatMap(({ name, isUnavoidable = false, isBlocking, explain }) => {
     const explanations = explain(evidence, unexplained);
     const explained = new Set(explanations.flatMap((explanation) => explanation.failures));
     unexplained = unexplained.filter((failure) => !explained.has(failure));
-    return explanations.map((explanation) => ({ ...explanation, name, isUnavoidable }));
+    return explanations.map((explanation) => ({ ...explanation, name, isUnavoidable, isBlocking }));
   });
 }

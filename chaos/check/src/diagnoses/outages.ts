@@ -13,6 +13,7 @@ import {
   findTarget,
   formatSeconds,
   isReadyAt,
+  isRollout,
   PROXY_SYNC_MS,
   selectOverlapping,
 } from "./evidence.ts";
@@ -23,6 +24,7 @@ import {
   isReplicable,
   patchPods,
   patchWorkload,
+  REPLICA_CAVEAT,
 } from "./patches.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
@@ -73,7 +75,7 @@ interface Outage {
 function explainOutages(
   evidence: Evidence,
   all: readonly Sample[],
-  explain: (outage: Outage) => Pick<Explanation, "text" | "advice" | "patches"> | undefined,
+  explain: (outage: Outage) => Pick<Explanation, "text" | "advice" | "hypotheses"> | undefined,
 ): Explanation[] {
   const { workloads, reached, scenario } = evidence;
   const hit = workloads.filter(({ id }) => reached.includes(id) && id === (scenario.target ?? id));
@@ -94,12 +96,11 @@ function explainOutages(
     const totalMs = gaps.reduce((sum, { durationMs }) => sum + durationMs, 0);
     const text = `${workload.id} was unavailable for ${formatSeconds(totalMs)}`;
     const explanation = explain({ workload, failures, text });
-    return explanation ? { workload: workload.id, failures, ...explanation } : undefined;
+    return explanation
+      ? { workload: workload.id, failures, isObserved: true, ...explanation }
+      : undefined;
   });
 }
-
-const isRollout = ({ scenario }: Evidence): boolean =>
-  scenario.type === "rollout" || scenario.type === "broken-rollout";
 
 export const rolloutStrategy = defineDiagnosis({
   name: "rollout-strategy",
@@ -117,12 +118,21 @@ export const rolloutStrategy = defineDiagnosis({
       const cause =
         type === "Recreate" ? "the strategy Recreate" : `maxUnavailable: ${maxUnavailable}`;
       const strategy = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
-      return {
+      const found = {
         text: `${text}, because ${cause} stops all old pods before a new one is ready`,
-        advice:
-          "If two versions can run side by side, use a rolling update with maxUnavailable: 0.",
-        ...(isReplicable(workload) && { patches: [patchWorkload(workload, { strategy })] }),
       };
+      if (!isReplicable(workload)) {
+        const advice =
+          "It may hold data that two pods can't use at once. If so, accept the outage, or move the data out of the pod.";
+        return { ...found, advice };
+      }
+      const hypothesis = {
+        change: "a rolling update with maxUnavailable: 0",
+        advice: "Use a rolling update with maxUnavailable: 0.",
+        caveat: "Two versions then run side by side, and the check has only run one",
+        patches: [patchWorkload(workload, { strategy })],
+      };
+      return { ...found, hypotheses: [hypothesis] };
     }),
 });
 
@@ -133,11 +143,13 @@ export const singleReplica = defineDiagnosis({
       if (workload.replicas !== 1) return undefined;
       const cause = `${text}, because it has only one replica`;
       if (isReplicable(workload)) {
-        return {
-          text: cause,
-          advice: "Run two replicas. That only works if they keep no state of their own.",
+        const hypothesis = {
+          change: "a second replica",
+          advice: "Run two replicas.",
+          caveat: REPLICA_CAVEAT,
           patches: addReplica(workload),
         };
+        return { text: cause, hypotheses: [hypothesis] };
       }
       return {
         text: cause,
@@ -159,11 +171,12 @@ export const replicasOnOneNode = defineDiagnosis({
       if (workload.kind === "Deployment" && hasClaims(workload)) {
         return { text: cause, advice: "Give each replica its own volume, or use shared storage." };
       }
-      return {
-        text: cause,
+      const hypothesis = {
+        change: "a topology spread constraint",
         advice: "Spread them over the nodes with a topology spread constraint.",
         patches: [patchPods(workload, spreadOverNodes(workload))],
       };
+      return { text: cause, hypotheses: [hypothesis] };
     }),
 });
 
@@ -205,8 +218,13 @@ export const noBudget = defineDiagnosis({
         : "no PodDisruptionBudget forbids that";
       return {
         text: `${text}: its last pod was evicted before a replacement was ready, and ${budget}`,
-        advice: "Give it a PodDisruptionBudget with maxUnavailable: 1.",
-        patches: [allowOneEviction(workload)],
+        hypotheses: [
+          {
+            change: "a budget with maxUnavailable: 1",
+            advice: "Give it a PodDisruptionBudget with maxUnavailable: 1.",
+            patches: [allowOneEviction(workload)],
+          },
+        ],
       };
     }),
 });

@@ -1,8 +1,12 @@
 // The changes to manifests that diagnoses propose. kubectl and Kustomize both accept them.
 import type { Container, KubeObject } from "@flotilla/api";
 import { guessProtocol } from "@flotilla/chaos-experiment";
-import type { Workload } from "../model/application.ts";
-import type { Patch } from "./diagnosis.ts";
+import { listContainers, type Workload } from "../model/application.ts";
+import type { Hypothesis, Patch } from "./diagnosis.ts";
+
+/** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
+const PRE_STOP_SECONDS = 5;
+export const DEFAULT_GRACE_SECONDS = 30;
 
 const createPatch = (
   type: Patch["type"],
@@ -22,6 +26,77 @@ export const patchPods = (workload: Workload, spec: object): Patch =>
 
 export const patchContainer = (workload: Workload, { name }: Container, fields: object): Patch =>
   patchPods(workload, { containers: [{ name, ...fields }] });
+
+export const patchService = ({ namespace }: Workload, name: string, spec: object): Patch =>
+  createPatch("strategic", ["v1", "Service"], { name, namespace }, spec);
+
+export const getGraceSeconds = ({ object }: Workload): number =>
+  Number(object.spec.template.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS);
+
+/** Returns how long a container's preStop hook sleeps, or undefined if it may do anything else. */
+export function findPreStopSeconds(container: Container | undefined): number | undefined {
+  const { preStop } = container?.lifecycle ?? {};
+  if (!preStop) return 0;
+  const command = preStop.exec?.command?.join(" ") ?? "";
+  const seconds =
+    preStop.sleep?.seconds ?? /^(?:\S*sh -c )?\S*sleep (\d+)s?$/.exec(command.trim())?.[1];
+  return seconds === undefined ? undefined : Number(seconds);
+}
+
+/**
+ * Proposes preStop hooks that delay SIGTERM for some containers. It proposes nothing if one of them
+ * has a hook that does more than sleep, because a hook has only one action.
+ * @param extraSeconds how much longer than the pod's longest hook they wait
+ */
+export function delayShutdown(
+  workload: Workload,
+  containers: readonly Container[],
+  extraSeconds = PRE_STOP_SECONDS,
+): Hypothesis[] {
+  if (containers.some((container) => findPreStopSeconds(container) === undefined)) return [];
+  const all = listContainers(workload);
+  const seconds =
+    Math.max(...all.map((container) => findPreStopSeconds(container) ?? 0)) + extraSeconds;
+
+  const graceSeconds = getGraceSeconds(workload);
+  const needsGrace = graceSeconds < DEFAULT_GRACE_SECONDS || 2 * seconds > graceSeconds;
+  const patch = patchPods(workload, {
+    ...(needsGrace && { terminationGracePeriodSeconds: graceSeconds + extraSeconds }),
+    containers: containers.map(({ name, lifecycle }) => ({
+      name,
+      lifecycle: {
+        preStop: { ...(lifecycle?.preStop?.exec && { exec: null }), sleep: { seconds } },
+      },
+    })),
+  });
+
+  const where = all.length > 1 ? containers.map(({ name }) => name).join(" and ") : workload.id;
+  return [
+    {
+      change: `a preStop hook of ${seconds} s on ${where}`,
+      advice: `Delay SIGTERM for ${where} with a preStop hook of ${seconds} s, so that it works until nothing is sent to it.`,
+      patches: [patch],
+    },
+  ];
+}
+
+export const addReadinessProbe = (
+  workload: Workload,
+  container: Container,
+  port: number,
+): Hypothesis => ({
+  change: `a readiness probe of port ${port}`,
+  advice: "Add a readiness probe. One that requests an HTTP path is better still.",
+  patches: [
+    patchContainer(workload, container, {
+      readinessProbe: { tcpSocket: { port }, periodSeconds: 2 },
+    }),
+  ],
+});
+
+/** The caveat of every patch that adds a replica. */
+export const REPLICA_CAVEAT =
+  "The requests didn't show whether two replicas work together: sessions, caches, files or scheduled jobs of their own would break that";
 
 export const hasClaims = ({ kind, object }: Workload): boolean =>
   kind === "StatefulSet" ||

@@ -6,7 +6,7 @@
 // See https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination.
 import type { Container } from "@flotilla/api";
 import type { Sample } from "@flotilla/chaos-runner";
-import { findContainer, listContainers } from "../model/application.ts";
+import { listContainers } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
 import {
@@ -14,6 +14,7 @@ import {
   type Evidence,
   type Explanation,
   explainEach,
+  type Hypothesis,
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
@@ -24,13 +25,19 @@ import {
   type Match,
   matchAttempts,
   matchClosures,
+  PROXY_SYNC_MS,
+  selectOverlapping,
   selectWorstPod,
   TOLERANCE_MS,
 } from "./evidence.ts";
-import { patchPods } from "./patches.ts";
+import {
+  DEFAULT_GRACE_SECONDS,
+  delayShutdown,
+  findPreStopSeconds,
+  getGraceSeconds,
+  patchPods,
+} from "./patches.ts";
 
-const PRE_STOP_SECONDS = 5;
-const DEFAULT_GRACE_SECONDS = 30;
 const KILLED = 137;
 /** A pod's status has its times in whole seconds. */
 const STATUS_RESOLUTION_MS = 1000;
@@ -42,13 +49,34 @@ const IN_PROGRESS_MS = 50;
 const MAX_RACE_MS = 250;
 const MAX_RACES_PER_POD = 2;
 
-const getGraceSeconds = ({ object }: ObservedWorkload): number =>
-  Number(object.spec.template.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS);
+/** Returns how long a preStop hook sleeps at least. */
+const getSleepSeconds = (container: Container | undefined): number =>
+  findPreStopSeconds(container) ??
+  Number(
+    /\bsleep (\d+)/.exec(container?.lifecycle?.preStop?.exec?.command?.join(" ") ?? "")?.[1] ?? 0,
+  );
 
-/** Returns how long a preStop hook sleeps, or 0 if that is unknown. */
-function getPreStopSeconds(container: Container | undefined): number {
-  const { sleep, exec } = container?.lifecycle?.preStop ?? {};
-  return Number(sleep?.seconds ?? /\bsleep (\d+)/.exec(exec?.command?.join(" ") ?? "")?.[1] ?? 0);
+/** Proposes a hook for each of some containers in turn, and then for all of the pod's. */
+function delayEach(
+  workload: ObservedWorkload,
+  suspects: readonly Container[],
+  extraSeconds?: number,
+): Hypothesis[] {
+  const all = listContainers(workload);
+  const choices = [...suspects.map((container) => [container]), ...(all.length > 1 ? [all] : [])];
+  return choices.flatMap((containers) => delayShutdown(workload, containers, extraSeconds));
+}
+
+function extendGrace(workload: ObservedWorkload): Hypothesis {
+  const terminationGracePeriodSeconds = Math.max(
+    DEFAULT_GRACE_SECONDS,
+    2 * getGraceSeconds(workload),
+  );
+  return {
+    change: `a grace period of ${terminationGracePeriodSeconds} s`,
+    advice: "Raise terminationGracePeriodSeconds above the preStop hook plus the slowest request.",
+    patches: [patchPods(workload, { terminationGracePeriodSeconds })],
+  };
 }
 
 /** A container that has got SIGKILL at the end of its pod's grace period. */
@@ -56,12 +84,35 @@ interface Kill {
   pod: PodRecord;
   container: string;
   /** Whether more time would help, as far as the evidence shows. */
-  reason: "preStopTooLong" | "wasDraining" | "keptListening" | "unknown";
+  reason: "preStopTooLong" | "wasDraining" | "keptServing" | "keptListening" | "unknown";
   /** The earliest time at which it can have happened. */
   atMs: number;
 }
 
-function listKills({ scenario, startMs }: Evidence, workload: ObservedWorkload): Kill[] {
+/**
+ * Returns whether a pod that had closed its port still took requests on its old connections: some
+ * were open until the end, and no request that was cut off then was nearly as old as the shutdown.
+ */
+function hasKeptServing(
+  pod: PodRecord,
+  killMs: number,
+  { connections, failures }: Evidence,
+): boolean {
+  const closedMs = pod.termination?.portClosedMs ?? killMs;
+  const cut = connections.filter(
+    ({ server, end }) => server === pod && end && end.atMs >= killMs - TOLERANCE_MS,
+  );
+  const matches = matchClosures(failures, cut);
+  const isLong = killMs - closedMs > PROXY_SYNC_MS;
+  return (
+    isLong &&
+    cut.length > 0 &&
+    matches.every(({ failure }) => failure.startMs > (closedMs + killMs) / 2)
+  );
+}
+
+function listKills(evidence: Evidence, workload: ObservedWorkload): Kill[] {
+  const { scenario, startMs } = evidence;
   if (!isGraceful(scenario)) return [];
 
   return workload.pods.flatMap((pod) => {
@@ -80,9 +131,10 @@ function listKills({ scenario, startMs }: Evidence, workload: ObservedWorkload):
         const atMs = Math.max(deadlineMs, finishedMs);
         const kill = (reason: Kill["reason"]): Kill => ({ pod, container, reason, atMs });
 
-        if (1000 * getPreStopSeconds(spec) >= gracePeriodMs) return kill("preStopTooLong");
+        if (1000 * getSleepSeconds(spec) >= gracePeriodMs) return kill("preStopTooLong");
         if (!serves) return kill("unknown");
-        return kill(portClosedMs < atMs - TOLERANCE_MS ? "wasDraining" : "keptListening");
+        if (portClosedMs >= atMs - TOLERANCE_MS) return kill("keptListening");
+        return kill(hasKeptServing(pod, atMs, evidence) ? "keptServing" : "wasDraining");
       })
       .filter((kill) => kill !== undefined);
   });
@@ -115,16 +167,14 @@ export const gracePeriodTooShort = defineDiagnosis({
   explain: (evidence, failures) =>
     explainKills(evidence, failures, ["preStopTooLong", "wasDraining"], (kill, workload) => {
       const seconds = getGraceSeconds(workload);
-      const terminationGracePeriodSeconds = Math.max(DEFAULT_GRACE_SECONDS, 2 * seconds);
       const state =
         kill.reason === "wasDraining"
           ? "had closed its port and was still shutting down"
           : "was still in its preStop hook";
       return {
         text: `${describeContainer(kill, workload)} ${state} when its grace period of ${seconds} s ended, and was killed`,
-        advice:
-          "Raise terminationGracePeriodSeconds above the preStop hook plus the slowest request.",
-        patches: [patchPods(workload, { terminationGracePeriodSeconds })],
+        isObserved: kill.reason === "preStopTooLong",
+        hypotheses: [extendGrace(workload)],
       };
     }),
 });
@@ -136,6 +186,12 @@ export const sigtermIgnored = defineDiagnosis({
       const state = kill.reason === "keptListening" ? "kept listening" : "kept running";
       return {
         text: `${describeContainer(kill, workload)} ${state} after SIGTERM, and was killed when its grace period of ${getGraceSeconds(workload)} s ended`,
+        // Without a port, nothing shows whether it was still finishing its work.
+        isObserved: kill.reason === "keptListening",
+        hypotheses:
+          kill.reason === "unknown"
+            ? [{ ...extendGrace(workload), proves: "grace-period-too-short" }]
+            : [],
         advice:
           "The code must handle SIGTERM: finish its work, and exit. A container's first process ignores the signal unless it has a handler, and a shell doesn't forward it unless it starts the program with exec.",
       };
@@ -151,32 +207,79 @@ export const noPreStop = defineDiagnosis({
       );
       const matches = matchAttempts(failures, refused);
       const { server, port, isToService } = selectWorstPod(matches)[0]?.connection ?? {};
-      const container = findContainer(workload, port);
-      if (!server || !container) return undefined;
+      if (!server) return undefined;
 
       const times = refused.filter((each) => each.server === server).map(({ startMs }) => startMs);
       const gapMs = times.reduce((a, b) => Math.max(a, b)) - times.reduce((a, b) => Math.min(a, b));
       const gap = gapMs < 100 ? "just" : formatSeconds(gapMs);
       const removal = isToService ? "kube-proxy removed it" : "its clients stopped connecting";
 
-      const { preStop } = container.lifecycle ?? {};
-      const seconds = getPreStopSeconds(container) + PRE_STOP_SECONDS;
-      const graceSeconds = getGraceSeconds(workload);
-      const patch = patchPods(workload, {
-        ...(graceSeconds < DEFAULT_GRACE_SECONDS && {
-          terminationGracePeriodSeconds: graceSeconds + PRE_STOP_SECONDS,
-        }),
-        containers: [{ name: container.name, lifecycle: { preStop: { sleep: { seconds } } } }],
-      });
+      const containers = listContainers(workload);
+      const owners = containers.filter(({ ports }) =>
+        ports?.some(({ containerPort }) => containerPort === port),
+      );
+      const hypotheses = delayEach(workload, owners.length > 0 ? owners : containers);
       return {
         workload: workload.id,
         failures: listFailures(matches),
+        isObserved: true,
         text: `${server.name} closed its port ${gap} before ${removal}`,
-        advice: preStop
-          ? `Let the preStop hook wait ${PRE_STOP_SECONDS} s longer before the server stops.`
-          : "Delay SIGTERM with a preStop hook, so that the pod serves until nothing is sent to it.",
-        // A hook has only one action, and the patch must not replace the user's.
-        ...((!preStop || preStop.sleep) && { patches: [patch] }),
+        hypotheses,
+        ...(hypotheses.length === 0 && {
+          advice: "Let the preStop hook wait some seconds before it stops the server.",
+        }),
+      };
+    }),
+});
+
+/**
+ * The containers of a pod get SIGTERM independently. If one exits that another needs, such as
+ * php-fpm behind nginx or a database's proxy, the other responds with errors until it exits too.
+ */
+export const containerExitsEarly = defineDiagnosis({
+  name: "container-exits-early",
+  explain: (evidence, all) =>
+    explainEach(evidence.workloads, (workload) => {
+      const errors = all.filter(({ error }) => error?.startsWith("HTTP "));
+      const shutdowns = workload.pods
+        .map(({ name, exits: history, termination }) => {
+          const { sinceMs = Infinity } = termination ?? {};
+          const exits = history
+            .filter(({ atMs }) => atMs >= sinceMs)
+            .toSorted((a, b) => a.finishedMs - b.finishedMs);
+          const last = exits.at(-1);
+          const early = exits.filter(
+            ({ finishedMs }) => last && last.finishedMs - finishedMs > STATUS_RESOLUTION_MS / 2,
+          );
+          const [first] = early;
+          if (!first || !last) return undefined;
+          const period = {
+            fromMs: Math.max(sinceMs, first.finishedMs),
+            toMs: last.finishedMs + STATUS_RESOLUTION_MS,
+          };
+          return { name, early, first, last, sinceMs, failures: selectOverlapping(errors, period) };
+        })
+        .filter((shutdown) => shutdown !== undefined);
+      const shown = shutdowns.find(({ failures }) => failures.length > 0);
+      if (!shown) return undefined;
+
+      const { name, early, first, last, sinceMs } = shown;
+      const containers = listContainers(workload);
+      const suspects = containers.filter((each) =>
+        early.some(({ container }) => container === each.name),
+      );
+      const hookSeconds = Math.max(...containers.map(getSleepSeconds));
+      const extraSeconds =
+        Math.max(0, Math.ceil((last.finishedMs - sinceMs) / 1000) - hookSeconds) + 2;
+      const together = suspects.length > 1 ? delayShutdown(workload, suspects, extraSeconds) : [];
+      return {
+        workload: workload.id,
+        failures: [...new Set(shutdowns.flatMap(({ failures }) => failures))],
+        text: `the container ${first.container} of ${name} exited ${formatSeconds(last.finishedMs - first.finishedMs)} before ${last.container}, which responded with errors meanwhile`,
+        hypotheses: [
+          ...suspects.flatMap((container) => delayShutdown(workload, [container], extraSeconds)),
+          ...together,
+        ],
       };
     }),
 });
@@ -192,6 +295,47 @@ function matchShutdowns(
   return matchClosures(failures, closed);
 }
 
+const CLOSE_ADVICE =
+  'After SIGTERM, the server must respond with "Connection: close", so that its clients move to other pods, and exit once its connections are closed.';
+
+/**
+ * Removing a pod from a Service only stops new connections. Clients keep using those that they have
+ * until the server closes them.
+ */
+export const keepAlivePinsPod = defineDiagnosis({
+  name: "keep-alive-pins-pod",
+  explain(evidence, failures) {
+    const killed = explainKills(evidence, failures, ["keptServing"], (kill, workload) => ({
+      text: `${describeContainer(kill, workload)} had closed its port, but kept-alive connections stayed open until it was killed at the end of its grace period of ${getGraceSeconds(workload)} s`,
+      hypotheses: [{ ...extendGrace(workload), proves: "grace-period-too-short" }],
+      advice: CLOSE_ADVICE,
+    }));
+
+    const others = evidence.workloads.filter(
+      ({ id }) => !killed.some(({ workload }) => workload === id),
+    );
+    const refusing = explainEach(others, (workload) => {
+      // No new connection has reached the pod for a while, so a request can only have come on an old one.
+      const pinned = listConnectionsTo(evidence, workload).filter(({ server, startMs, end }) => {
+        const { sinceMs = Infinity } = server.termination ?? {};
+        return startMs < sinceMs + PROXY_SYNC_MS && end && end.atMs > sinceMs + PROXY_SYNC_MS;
+      });
+      const matches = matchClosures(failures, pinned);
+      const isYoung = ({ failure }: Match) => failure.endMs - failure.startMs <= IN_PROGRESS_MS;
+      const worst = selectWorstPod(matches);
+      const pod = worst[0]?.connection.server;
+      if (!pod || worst.length <= MAX_RACES_PER_POD || !matches.every(isYoung)) return undefined;
+      return {
+        workload: workload.id,
+        failures: listFailures(matches),
+        text: `they failed at once, when ${pod.name} shut down the kept-alive connections that clients still used after its removal from the Service`,
+        advice: CLOSE_ADVICE,
+      };
+    });
+    return [...killed, ...refusing];
+  },
+});
+
 export const requestsCutOff = defineDiagnosis({
   name: "requests-cut-off",
   explain: (evidence, failures) =>
@@ -205,8 +349,12 @@ export const requestsCutOff = defineDiagnosis({
         workload: workload.id,
         failures: listFailures(matches),
         text: `${pod.name} closed their connections as it shut down, up to ${formatSeconds(Math.max(...ages))} after they began`,
-        advice:
-          "After SIGTERM, the code must finish the requests in progress before it exits. A preStop hook doesn't help, because kept-alive connections keep bringing requests.",
+        // Whether a hook is enough depends on whether the server keeps connections alive.
+        hypotheses: delayShutdown(workload, listContainers(workload)).map((each) => ({
+          ...each,
+          proves: "no-prestop",
+        })),
+        advice: "After SIGTERM, the code must finish the requests in progress before it exits.",
       };
     }),
 });

@@ -11,7 +11,7 @@ import {
   selectWorstPod,
   TOLERANCE_MS,
 } from "./evidence.ts";
-import { patchContainer } from "./patches.ts";
+import { addReadinessProbe } from "./patches.ts";
 
 /**
  * Returns whether a connection may have arrived before a ready period, because kube-proxy still had
@@ -64,20 +64,20 @@ export const noReadinessProbe = defineDiagnosis({
       const { server, port, startMs } = last;
       const text = `${server.name} counted as ready for ${formatSeconds(startMs - (findEarlyReadiness(last) ?? startMs))} without listening on port ${port}`;
       const found = { workload: workload.id, failures: listFailures(matches) };
-      if (container.readinessProbe) {
+      const hypotheses = [addReadinessProbe(workload, container, port)];
+      if (!container.readinessProbe) {
         return {
           ...found,
-          text: `${text}, because its readiness probe doesn't check that`,
-          advice: `The readiness probe must fail until port ${port} serves requests.`,
+          isObserved: true,
+          text: `${text}, because it has no readiness probe`,
+          hypotheses,
         };
       }
-
-      const readinessProbe = { tcpSocket: { port }, periodSeconds: 2 };
       return {
         ...found,
-        text: `${text}, because it has no readiness probe`,
-        advice: "Add a readiness probe. One that requests an HTTP path is better still.",
-        patches: [patchContainer(workload, container, { readinessProbe })],
+        isObserved: true,
+        text: `${text}, because its readiness probe doesn't check that`,
+        advice: `The readiness probe must fail until port ${port} serves requests.`,
       };
     }),
 });

@@ -1,10 +1,31 @@
-// What is left when no other diagnosis applies. These only state the facts.
-import { defineDiagnosis } from "./diagnosis.ts";
-import { formatSeconds, isReadyAt } from "./evidence.ts";
+// What is left when no other diagnosis applies. It states the facts, and tries the usual remedies.
+import { findServingContainer, listContainers } from "../model/application.ts";
+import { isGraceful } from "../model/scenario.ts";
+import { defineDiagnosis, type Evidence, type Hypothesis } from "./diagnosis.ts";
+import { findTarget, formatSeconds, isReadyAt, listConnectionsTo } from "./evidence.ts";
+import { addReadinessProbe, delayShutdown } from "./patches.ts";
+
+function listRemedies(evidence: Evidence): Hypothesis[] {
+  const workload = findTarget(evidence);
+  if (!workload || !isGraceful(evidence.scenario) || !evidence.hasRecovered) return [];
+
+  const hooks = delayShutdown(workload, listContainers(workload));
+  const container = findServingContainer(workload);
+  const port = listConnectionsTo(evidence, workload)[0]?.port;
+  const probes =
+    container && port && !container.readinessProbe
+      ? [addReadinessProbe(workload, container, port)]
+      : [];
+  return [
+    ...hooks.map((each): Hypothesis => ({ ...each, proves: "no-prestop" })),
+    ...probes.map((each): Hypothesis => ({ ...each, proves: "no-readiness-probe" })),
+  ];
+}
 
 export const unknown = defineDiagnosis({
   name: "unknown",
-  explain({ scenario, workloads, startMs, endMs, faultEndMs, hasRecovered, blocked }, failures) {
+  explain(evidence, failures) {
+    const { scenario, workloads, startMs, endMs, faultEndMs, hasRecovered, blocked } = evidence;
     const facts: string[] = [];
 
     const [first] = failures.toSorted((a, b) => a.startMs - b.startMs);
@@ -17,7 +38,7 @@ export const unknown = defineDiagnosis({
     if (!hasRecovered && blocked.length === 0) {
       const unready = workloads
         .flatMap(({ pods }) => pods)
-        .filter((pod) => !pod.termination && !isReadyAt(pod, endMs))
+        .filter((pod) => !pod.termination && !pod.obstacle && !isReadyAt(pod, endMs))
         .map(({ name }) => name);
       const waited = `${formatSeconds(endMs - faultEndMs)} after it ended`;
       if (unready.length > 0) {
@@ -32,7 +53,9 @@ export const unknown = defineDiagnosis({
       {
         workload: scenario.target,
         failures,
-        text: `the cause is unknown; ${facts.join(", and ")}. The HTML report has the logs and events`,
+        text: facts.join(", and "),
+        hypotheses: first ? listRemedies(evidence) : [],
+        advice: "The cause is unknown. The HTML report has the logs and events.",
       },
     ];
   },

@@ -5,6 +5,7 @@ import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
 
 export const MAX_REQUESTS = 5;
+export const MAX_WORKERS = 8;
 
 const between = (min: string, max: string) =>
   duration.refine(
@@ -48,9 +49,44 @@ const limits = z.strictObject({
 });
 
 const accepted = z.strictObject({
-  cause: z.enum(FINDING_NAMES).describe("The name of the [cause](../guides/check.md#causes)."),
+  cause: z
+    .enum([...FINDING_NAMES, "not-checked"])
+    .describe(
+      "The name of the [cause](../guides/check.md#causes), or `not-checked` for [what the check couldn't see](../guides/check.md#coverage).",
+    ),
   workload: text.optional().describe("The workload that has it. Defaults to all."),
   reason: text.describe("Why it is acceptable. Reports show this."),
+});
+
+/** Unquoted numbers and booleans are accepted, since values are mostly ports and switches. */
+const values = z.record(
+  z.string(),
+  z.union([z.string(), z.number(), z.boolean()]).transform(String),
+);
+
+const standIn = z.strictObject({
+  name: z
+    .string()
+    .regex(/^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$/)
+    .describe("The name of its Service, under which the application can reach it."),
+  type: z
+    .enum(["postgres", "mysql", "redis"])
+    .describe("The kind of server, which listens on its usual port."),
+  hosts: z
+    .array(z.string().regex(/^[-.\w]+$/))
+    .max(20)
+    .default([])
+    .describe(
+      "Production's hostnames for it. A name without a dot becomes another Service. The others are replaced in environment variables, arguments, ConfigMaps, Secrets and ExternalName Services.",
+    ),
+  user: text.default("app").describe("The database's user."),
+  password: z.string().default("").describe("The password. PostgreSQL's stand-in accepts any."),
+  database: text.default("app").describe("The name of the database that is created."),
+  image: text
+    .optional()
+    .describe(
+      "An image that is configured like Docker Hub's. Defaults to `postgres:17`, `mysql:8.4` or `redis:7`.",
+    ),
 });
 
 export const CHECK_SCHEMA = z.strictObject({
@@ -66,16 +102,46 @@ export const CHECK_SCHEMA = z.strictObject({
     .min(5)
     .max(200)
     .default(40)
-    .describe("The number of requests per second, in total."),
+    .describe(
+      "The highest number of requests per second, in total. The check sends fewer if the application has no room for them.",
+    ),
   limits: limits.prefault({}).describe("What counts as a failure."),
   accept: z
     .array(accepted)
     .max(100)
     .default([])
     .describe("Findings that are reported, but don't fail the check."),
+  variables: values
+    .default({})
+    .describe("Values for placeholders such as `$TAG` in the manifests, with or without braces."),
+  images: z
+    .record(z.string(), text)
+    .default({})
+    .describe("Images to run in place of others. A key without a tag matches every tag."),
+  secrets: z
+    .record(z.string(), values)
+    .default({})
+    .describe(
+      "Keys and plain values, by the name of the Secret. They replace those of the manifests.",
+    ),
+  configMaps: z.record(z.string(), values).default({}).describe("The same for ConfigMaps."),
+  standIns: z
+    .array(standIn)
+    .max(10)
+    .default([])
+    .describe("Servers that run in place of managed databases."),
+  workers: z
+    .int()
+    .min(2)
+    .max(MAX_WORKERS)
+    .optional()
+    .describe(
+      "The number of workers. Defaults to three, or to as many as the pods' constraints need.",
+    ),
 });
 
 export type CheckConfig = z.output<typeof CHECK_SCHEMA>;
+export type StandIn = CheckConfig["standIns"][number];
 export type RequestConfig = CheckConfig["requests"][number];
 
 const REQUEST_FLAG = new RegExp(

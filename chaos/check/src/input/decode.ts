@@ -1,58 +1,37 @@
-import {
-  apiError,
-  builtinDefinitions,
-  getApiGroup,
-  isApiError,
-  isObject,
-  type KubeObject,
-} from "@flotilla/api";
+import { apiError, isApiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { decodeMetadata, decodeTree } from "@flotilla/api/decode.ts";
 
-const DEFINITIONS = builtinDefinitions();
-
 /**
- * Checks the types of an object's fields as the API server does, and resolves its nulls: an empty
- * `volumes:` is absent. Of a custom resource, only the metadata is known.
+ * Decodes an object as the API server does: an empty `volumes:` is absent, and unknown fields are
+ * dropped. Of a custom resource, only the metadata is known.
+ * @param definition the object's kind, if it is built in
  * @param source names the file in messages
  * @throws Error that names the file, the object and the field
  */
-export function decodeObject(object: KubeObject, source: string): KubeObject {
-  const { apiVersion = "", kind = "", metadata } = object;
-  if (typeof metadata?.name !== "string" || metadata.name === "") {
-    throw new Error(`${source} has a ${kind} without metadata.name`);
-  }
-
-  const group = getApiGroup(apiVersion);
-  const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
-  const definition = DEFINITIONS.findKind(group, version, kind);
-
+export function decodeObject(
+  object: KubeObject,
+  definition: ResourceDefinition | undefined,
+  source: string,
+): { decoded: KubeObject; unknownFields: string[] } {
   try {
-    if (!definition) return { ...object, metadata: decodeMetadata(metadata) };
+    if (!definition) {
+      return {
+        decoded: { ...object, metadata: decodeMetadata(object.metadata) },
+        unknownFields: [],
+      };
+    }
 
-    const { object: decoded } = decodeTree(definition, structuredClone(object), "Ignore", {
+    const { object: decoded, warnings } = decodeTree(definition, structuredClone(object), "Warn", {
       reject: (problem) => apiError("BadRequest", problem),
     });
-    return resolveNulls(object, decoded) as KubeObject;
+    const unknownFields = warnings.map((warning) =>
+      warning.replace(/^unknown field "(.*)"$/, "$1"),
+    );
+    return { decoded, unknownFields };
   } catch (error) {
     if (!isApiError(error)) throw error;
-    throw new Error(`${source}: ${kind} ${metadata.name}: ${error.message}`, { cause: error });
+    throw new Error(`${source}: ${object.kind} ${object.metadata.name}: ${error.message}`, {
+      cause: error,
+    });
   }
-}
-
-/**
- * Replaces each null with what the decoder has made of it. The decoded object itself won't do,
- * because it lacks unknown fields, which the cluster must see to reject them.
- */
-function resolveNulls(written: unknown, decoded: unknown): unknown {
-  if (written === null) return decoded;
-  if (Array.isArray(written) && Array.isArray(decoded)) {
-    return written.map((item, index) => resolveNulls(item, decoded[index]));
-  }
-  if (!isObject(written) || !isObject(decoded)) return written;
-
-  const members = Object.entries(written).map(([name, value]) => [
-    name,
-    resolveNulls(value, Object.hasOwn(decoded, name) ? decoded[name] : undefined),
-  ]);
-  return Object.fromEntries(members.filter(([, value]) => value !== undefined));
 }

@@ -32,7 +32,7 @@ async function build(t: TestContext, script?: string) {
   const source = { path, namespace: "default", release: "app", helmArgs: [], kubectlBinary };
   const variables = { GIT_ALLOW_PROTOCOL: "file:ssh", OWNER: "ada" };
   const objects = await readManifests({ ...source, variables }, builtIn);
-  return objects.map(({ metadata }) => metadata.name);
+  return objects.map(({ object }) => object.metadata.name);
 }
 
 test("an installed kubectl builds the kustomization", async (t) => {

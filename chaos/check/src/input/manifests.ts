@@ -1,23 +1,30 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { CustomResourceDefinition, KubeObject } from "@flotilla/api";
+import type { KubeObject } from "@flotilla/api";
 import { unlessErrorCode } from "@flotilla/base";
-import { findServedKind } from "@flotilla/chaos-runner";
-import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import type { Environment } from "@flotilla/kubectl";
 import { parseObjects, readTexts } from "@flotilla/kubectl/objects/files.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { readUserBytes } from "@flotilla/process/read-input.ts";
-import { decodeObject } from "./decode.ts";
 
 const MAX_OBJECTS = 1000;
 const RENDER_TIMEOUT_MS = 120_000;
+const MANIFEST_FILE = /\.(ya?ml|json)$/;
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+
+/** An object as it is written. Only its `apiVersion` and `kind` have been checked. */
+export interface Manifest {
+  /** The file, chart or namespace that has it, for messages. */
+  source: string;
+  object: KubeObject;
+}
 
 export interface Source {
   /** A file, a directory of files, a kustomization, or a Helm chart. */
   path: string;
-  /** The namespace of the objects that name none. */
+  /** Whether subdirectories are read too. They always are if the directory itself has no pods. */
+  recursive?: boolean | undefined;
+  /** The namespace of Helm's release. */
   namespace: string;
   /** Helm's release name, and its flags such as `--values`. */
   release: string;
@@ -32,17 +39,15 @@ export interface Source {
  * Reads an application's objects without a cluster.
  * @throws Error with the reason for the user
  */
-export async function readManifests(source: Source, kubectl: Environment): Promise<KubeObject[]> {
+export async function readManifests(source: Source, kubectl: Environment): Promise<Manifest[]> {
   const { path } = source;
   const texts = await render(source, withLimit(kubectl));
 
-  const objects = texts
-    .flatMap((text) =>
-      parseObjects(text)
-        .filter((object) => !isCheckFile(object))
-        .map((object) => decodeObject(object, text.source)),
-    )
-    .filter(isInstalled);
+  const objects = texts.flatMap((text) =>
+    parseObjects(text)
+      .filter((object) => !isCheckFile(object))
+      .map((object) => ({ source: text.source, object })),
+  );
   if (objects.length === 0) throw new Error(`${path} has no objects`);
   if (objects.length > MAX_OBJECTS) {
     throw new Error(`${path} has ${objects.length} objects, and the limit is ${MAX_OBJECTS}`);
@@ -63,7 +68,11 @@ async function render(source: Source, kubectl: Environment) {
   if (KUSTOMIZATIONS.some((name) => existsSync(join(path, name)))) {
     return buildKustomization(source, kubectl);
   }
-  return readTexts(kubectl, { filename: [path], recursive: false });
+  const read = (recursive: boolean) => readTexts(kubectl, { filename: [path], recursive });
+  const names = await kubectl.files.list(path);
+  if (source.recursive || !names?.some((name) => MANIFEST_FILE.test(name))) return read(true);
+  const texts = await read(false);
+  return texts.some(({ text }) => text.includes("containers")) ? texts : read(true);
 }
 
 /** Runs `kubectl kustomize`. The built-in kubectl lacks some fields, so it is only the fallback. */
@@ -111,39 +120,3 @@ function renderChart({ path, namespace, release, helmArgs }: Source): Promise<st
 
 const isCheckFile = ({ apiVersion = "", kind }: KubeObject): boolean =>
   kind === "Check" && apiVersion.startsWith("flotilla.dev/");
-
-/** Leaves out Helm's hooks for upgrades and deletion. */
-const isInstalled = ({ metadata }: KubeObject): boolean =>
-  metadata.annotations?.["helm.sh/hook"]?.includes("install") ?? true;
-
-/**
- * Gives each namespaced object a namespace, and removes the namespace from cluster-scoped objects.
- * @throws Error if neither the cluster nor the manifests define an object's kind
- */
-export function assignNamespaces(
-  objects: readonly KubeObject[],
-  kinds: readonly ServedKind[],
-  defaultNamespace: string,
-): KubeObject[] {
-  const definitions = objects.filter(
-    ({ kind }) => kind === "CustomResourceDefinition",
-  ) as CustomResourceDefinition[];
-
-  return objects.map((object) => {
-    const { apiVersion = "", kind } = object;
-    const { namespace, ...metadata } = object.metadata;
-    const defined = definitions.find(
-      ({ spec }) => spec?.names?.kind === kind && apiVersion.startsWith(`${spec?.group}/`),
-    );
-    const served = findServedKind(kinds, object);
-    if (!served && !defined) {
-      throw new Error(
-        `${kind} ${metadata.name}: no matches for kind "${kind}" in version "${apiVersion}". Add its CustomResourceDefinition to the manifests`,
-      );
-    }
-
-    const isNamespaced = served?.namespaced ?? defined?.spec.scope === "Namespaced";
-    const scope = isNamespaced ? { namespace: namespace || defaultNamespace } : {};
-    return { ...object, metadata: { ...metadata, ...scope } };
-  });
-}

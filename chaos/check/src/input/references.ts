@@ -7,20 +7,11 @@ import {
   type KubeObject,
   PriorityClasses,
   type ResourceType,
-  RuntimeClasses,
-  StorageClasses,
 } from "@flotilla/api";
 import { findServedKind, formatApiVersion } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import { toManifest } from "./namespace.ts";
-
-/** The types of cluster-scoped objects, by the field that names one. */
-const CLASS_FIELDS: Record<string, ResourceType<unknown>> = {
-  priorityClassName: PriorityClasses,
-  runtimeClassName: RuntimeClasses,
-  storageClassName: StorageClasses,
-};
 
 /** Returns the values of all fields with this name, at any depth. */
 function findValues(value: unknown, field: string): unknown[] {
@@ -43,7 +34,7 @@ export const listImages = (objects: readonly KubeObject[]): string[] => [
 ];
 
 /**
- * Reads the classes, ClusterRoles and CustomResourceDefinitions that the objects refer to but don't
+ * Reads the PriorityClasses, ClusterRoles and CRDs that the objects refer to but don't
  * include. Those that the cluster lacks are omitted.
  */
 export async function readPrerequisites(
@@ -62,15 +53,13 @@ export async function readPrerequisites(
   const references = new Map<ResourceType<unknown>, string[]>([
     [CustomResourceDefinitions, [...new Set(definitions)]],
     [ClusterRoles, findNames(roleRefs, "name")],
+    [PriorityClasses, findNames(objects, "priorityClassName")],
   ]);
-  for (const [field, type] of Object.entries(CLASS_FIELDS)) {
-    references.set(type, findNames(objects, field));
-  }
 
   const prerequisites: KubeObject[] = [];
   for (const [type, names] of references) {
     for (const name of names) {
-      if (objects.some(({ kind, metadata }) => kind === type.kind && metadata.name === name)) {
+      if (objects.some(({ kind, metadata }) => kind === type.kind && metadata?.name === name)) {
         continue;
       }
       const found = await api.get(type as ResourceType<KubeObject>, name).catch(ignoreNotFound);

@@ -5,20 +5,38 @@ import type {
   Deployment,
   HorizontalPodAutoscaler,
   Ingress,
+  Pod,
   PodDisruptionBudget,
   Service,
   Stored,
 } from "@flotilla/api";
-import type { HttpTarget, WorkloadRef } from "@flotilla/chaos-experiment";
+import {
+  findWorkload,
+  type HttpTarget,
+  isWorkloadKind,
+  type WorkloadRef,
+} from "@flotilla/chaos-experiment";
+import { formatCount, type Sample } from "@flotilla/chaos-runner";
 
-/** A Deployment, StatefulSet or DaemonSet of the application. */
-export interface Workload extends WorkloadRef {
+/** Marks the objects of a server that the check runs in place of a managed one. */
+export const STAND_IN_LABEL = "flotilla.dev/stand-in";
+
+/** What runs pods: a built-in controller's object, an operator's resource, or a pod on its own. */
+export interface Owner {
+  kind: string;
+  namespace: string;
+  name: string;
+}
+
+/** The pods of one owner. */
+export interface Workload extends Owner {
   /** The workload's name, with its namespace and kind if another workload has the same name. */
   id: string;
   /** The number of the workload's pods. */
   replicas: number;
   /**
    * The workload's object, with the API's defaults. It may be of another kind with a `template`.
+   * If the kind isn't built in, the template and the selector are derived from the pods.
    */
   object: Deployment;
   /** The Services that select the workload's pods. */
@@ -47,12 +65,23 @@ export interface Request extends Pick<HttpTarget, "method" | "headers" | "body">
   path: string;
   /** The expected status code. Undefined until it has been observed, unless the user has set it. */
   status?: number | undefined;
+  /** What the request gets instead of the application's real work, such as "a login page". */
+  shallow?: string | undefined;
 }
 
 /** A connection from one workload to another, by their IDs. */
 export interface Call {
   from: string;
   to: string;
+}
+
+/** The result of the control run, which has no fault. */
+export interface Baseline {
+  /** The rate of requests in the control run and in all scenarios. */
+  perSecond: number;
+  requests: number;
+  failures: Sample[];
+  medianMs: number;
 }
 
 /** What was learned from the first copy, and holds for all of them. */
@@ -63,6 +92,11 @@ export interface Behavior {
   reached: string[];
   /** How long the slowest pod took to become ready. */
   startupMs: number;
+  baseline: Baseline;
+  /** Where the workloads accept WebSockets. */
+  webSockets: { workload: string; path: string }[];
+  /** The Services' ports that had no traffic although their workloads did, such as "9000 (grpc)". */
+  idlePorts: { workload: string; port: string }[];
 }
 
 /** How one copy differs from the manifests. */
@@ -88,6 +122,45 @@ export function listRules({ rules = [], defaultBackend: backend }: Ingress["spec
   if (rules.length > 0 || !backend) return rules;
   return [{ http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }] as typeof rules;
 }
+
+/** Returns the owner of a pod, or undefined if the pod belongs to a Job. */
+export function findOwner(pod: Pod): Owner | undefined {
+  const { namespace = "", labels = {}, ownerReferences = [] } = pod.metadata;
+  const { kind = "Pod", name = pod.metadata.name ?? "" } =
+    ownerReferences.find(({ controller }) => controller) ?? {};
+  if (kind === "Job") return undefined;
+
+  // Argo Rollouts names its ReplicaSets as a Deployment does.
+  const suffix = `-${labels["rollouts-pod-template-hash"]}`;
+  if (kind === "ReplicaSet" && name.endsWith(suffix)) {
+    return { kind: "Rollout", namespace, name: name.slice(0, -suffix.length) };
+  }
+  return findWorkload(pod) ?? { kind, namespace, name };
+}
+
+/** Returns whether an owner in a copy is this workload. */
+export const isPlacedAs = (
+  { kind, namespace, name }: Owner,
+  placement: Placement,
+  owner: Owner | undefined,
+): boolean =>
+  owner?.kind === kind &&
+  owner.name === name &&
+  owner.namespace === placeNamespace(placement, namespace);
+
+/** Returns whether Kubernetes itself rolls out and scales a workload. */
+export const isBuiltIn = (workload: Workload): workload is Workload & WorkloadRef =>
+  isWorkloadKind(workload.kind);
+
+export const isStandIn = ({ object }: Workload): boolean =>
+  object.metadata.labels?.[STAND_IN_LABEL] !== undefined;
+
+export const describeWorkloads = (workloads: readonly Workload[]): string =>
+  workloads.map(({ id, replicas }) => `${id} (${formatCount(replicas, "pod")})`).join(", ");
+
+/** Returns the kind of a request's error, without the addresses that differ between requests. */
+export const classifyFailure = ({ error = "" }: Sample): string =>
+  error.replace(/ \S*(\/|:\d+)\S*/g, "");
 
 export const listContainers = ({ object }: Workload): Container[] =>
   object.spec.template.spec?.containers ?? [];

@@ -1,6 +1,6 @@
 // What has happened to pods and connections. Times are on the monotonic clock, and are those at
 // which the check has learned of a change.
-import type { WorkloadRef } from "@flotilla/chaos-experiment";
+import type { Owner } from "./application.ts";
 
 /** A span of time. `toMs` is Infinity until it ends. */
 export interface Period {
@@ -17,11 +17,17 @@ export interface ContainerExit {
   atMs: number;
 }
 
+/** Why a pod can't start, with the message of the scheduler or the attach-detach controller. */
+export interface Obstacle {
+  reason: "Unschedulable" | "MultiAttach";
+  message: string;
+}
+
 export interface PodRecord {
   name: string;
   namespace: string;
   /** The workload that owns the pod, with the pod's actual namespace. */
-  owner: WorkloadRef | undefined;
+  owner: Owner | undefined;
   node: string | undefined;
   createdMs: number;
   /**
@@ -29,6 +35,8 @@ export interface PodRecord {
    * one.
    */
   readyPeriods: Period[];
+  /** What has kept the pod from starting, until it has started. */
+  obstacle?: Obstacle | undefined;
   exits: ContainerExit[];
   /** When the kubelet began to stop a container whose liveness probe had failed. */
   livenessKills: { container: string; atMs: number }[];
@@ -37,6 +45,8 @@ export interface PodRecord {
     gracePeriodMs: number;
     /** When the pod was first seen without a listening TCP port. */
     portClosedMs?: number;
+    /** When the pod's object was removed. */
+    goneMs?: number;
   };
 }
 

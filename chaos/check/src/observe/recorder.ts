@@ -7,11 +7,11 @@ import {
   type Random,
   sleep,
 } from "@flotilla/base";
-import { findWorkload } from "@flotilla/chaos-experiment";
 import type { Control } from "@flotilla/chaos-runner";
 import { ClusterView, isReady } from "@flotilla/chaos-runner";
 import { type ApiClient, createInformerFactory } from "@flotilla/client";
 import type { ConnectionEvents } from "@flotilla/rpc/node";
+import { findOwner, type Owner } from "../model/application.ts";
 import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 
 const PORT_POLL_INTERVAL_MS = 200;
@@ -59,6 +59,8 @@ export class Recorder {
   private readonly byAddress = new Map<string, PodRecord[]>();
   private readonly connections: RawConnection[] = [];
   private readonly open = new Map<string, RawConnection>();
+  /** The last reason why a pod couldn't be created, by the namespace and name of its workload. */
+  private readonly creationErrors = new Map<string, { message: string; atMs: number }>();
   private overflowedMs = -Infinity;
 
   constructor(deps: RecorderDeps) {
@@ -114,6 +116,12 @@ export class Recorder {
     return records;
   }
 
+  /** Returns why a pod of a workload couldn't be created, if that has happened since `sinceMs`. */
+  findCreationError({ namespace, name }: Owner, sinceMs: number): string | undefined {
+    const error = this.creationErrors.get(`${namespace}/${name}`);
+    return error && error.atMs >= sinceMs ? error.message : undefined;
+  }
+
   /** Returns whether a node has lost events of connections since `sinceMs`. */
   hasOverflowed(sinceMs: number): boolean {
     return this.overflowedMs >= sinceMs;
@@ -135,6 +143,14 @@ export class Recorder {
     if (metadata.deletionTimestamp || isGone) {
       const gracePeriodMs = 1000 * Number(metadata.deletionGracePeriodSeconds ?? 0);
       record.termination ??= { sinceMs: atMs, gracePeriodMs };
+      if (isGone) record.termination.goneMs = atMs;
+    }
+
+    const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+    if (scheduled?.reason === "Unschedulable") {
+      record.obstacle = { reason: "Unschedulable", message: scheduled.message ?? "" };
+    } else if (record.obstacle?.reason === "Unschedulable" || status?.phase === "Running") {
+      record.obstacle = undefined;
     }
 
     const statuses = status?.containerStatuses ?? [];
@@ -159,10 +175,20 @@ export class Recorder {
   }
 
   private addEvent({ reason, message = "", involvedObject }: Event): void {
-    const container = reason === "Killing" && LIVENESS_KILL.exec(message)?.[1];
-    if (!container) return;
+    const atMs = this.deps.clock.monotonic();
     const { record } = this.pods.get(involvedObject?.uid ?? "") ?? {};
-    record?.livenessKills.push({ container, atMs: this.deps.clock.monotonic() });
+
+    const container = reason === "Killing" && LIVENESS_KILL.exec(message)?.[1];
+    if (container) record?.livenessKills.push({ container, atMs });
+    if (record?.readyPeriods.length === 0 && message.startsWith("Multi-Attach error")) {
+      record.obstacle = { reason: "MultiAttach", message };
+    }
+    if (reason === "FailedCreate") {
+      const { kind, namespace, name = "" } = involvedObject ?? {};
+      // A Deployment's pods are created by a ReplicaSet, whose name ends with a hash.
+      const owner = kind === "ReplicaSet" ? name.replace(/-[^-]+$/, "") : name;
+      this.creationErrors.set(`${namespace}/${owner}`, { message, atMs });
+    }
   }
 
   /**
@@ -264,7 +290,7 @@ function createTrackedPod(pod: Stored<Pod>, createdMs: number): TrackedPod {
   const { name, namespace } = pod.metadata;
   const history = { readyPeriods: [], exits: [], livenessKills: [] };
   return {
-    record: { name, namespace, owner: findWorkload(pod), node: undefined, createdMs, ...history },
+    record: { name, namespace, owner: findOwner(pod), node: undefined, createdMs, ...history },
     restarts: 0,
     exited: new Set(),
   };

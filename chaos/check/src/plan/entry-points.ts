@@ -11,8 +11,6 @@ import {
   type Workload,
 } from "../model/application.ts";
 
-/** The Ingress classes that the cluster's own proxy serves. */
-const INGRESS_CLASSES = [undefined, "flotilla", "nginx"];
 const HEALTH_PATH = /^\/(.*\/)?(health|ready|readiness|live|liveness|ping|status)z?(\/|\?|$)/;
 
 /** Requests that all reach the same Service. The first one that works is used. */
@@ -35,8 +33,6 @@ const toPath = (pattern = "/"): string => /^\/([-\w.~][-\w.~/]*)?/.exec(pattern)
 function listIngressRequests(objects: readonly KubeObject[], services: readonly Service[]) {
   return filterByKind<Ingress>(objects, "Ingress").flatMap(({ metadata, spec }) => {
     const { namespace = "" } = metadata;
-    if (!INGRESS_CLASSES.includes(spec?.ingressClassName)) return [];
-
     return listRules(spec).flatMap(({ host, http }) =>
       (http?.paths ?? [])
         .map(({ path, backend }): Request | undefined => {
@@ -115,7 +111,8 @@ function listProbePaths(workloads: readonly Workload[], { backend }: Request): s
 
 /** Returns whether a request may only run a health check instead of the application's real work. */
 export const isHealthCheck = (workloads: readonly Workload[], request: Request): boolean =>
-  HEALTH_PATH.test(request.path) || listProbePaths(workloads, request).includes(request.path);
+  HEALTH_PATH.test(request.path) ||
+  (request.path !== "/" && listProbePaths(workloads, request).includes(request.path));
 
 const listRouted = (objects: readonly KubeObject[], workloads: readonly Workload[]): Request[] =>
   [
@@ -147,8 +144,11 @@ export function findEntryPoints(
   const firsts = [...groups.values()].map(([first]) => first).filter((each) => each !== undefined);
   const found = firsts.map((first): EntryPoint => {
     const paths = new Set([first.path, "/", ...listProbePaths(workloads, first)]);
+    // An application may insist on its hostname, and redirect what hasn't come through HTTPS.
+    const host = "host" in first.route && first.route.host?.replace(/^\*/, "check");
+    const headers = host ? { headers: { host, "x-forwarded-proto": "https" } } : {};
     const direct = [...paths].map(
-      (path): Request => ({ ...first, route: { kind: "Service" }, path }),
+      (path): Request => ({ ...first, ...headers, route: { kind: "Service" }, path }),
     );
     return first.route.kind === "Service" ? direct : [first, ...direct];
   });

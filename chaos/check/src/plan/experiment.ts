@@ -13,9 +13,11 @@ import type { CheckConfig } from "../input/config.ts";
 import {
   type Behavior,
   findServingContainer,
+  isBuiltIn,
   listContainers,
   type Placement,
   placeNamespace,
+  STAND_IN_LABEL,
   toHttpTarget,
   type Workload,
 } from "../model/application.ts";
@@ -60,6 +62,9 @@ const getPodLabels = ({ object }: Workload) => object.spec.template.metadata?.la
  * canary or a Job.
  */
 function select(workload: Workload, { workloads, placement }: ExperimentInput): PodSelector {
+  const namespace = placeNamespace(placement, workload.namespace);
+  if (workload.kind === "Pod") return { pods: { [namespace]: [workload.name] } };
+
   const { selector } = workload.object.spec;
   const own = getPodLabels(workload);
   const overlapping = workloads
@@ -77,7 +82,7 @@ function select(workload: Workload, { workloads, placement }: ExperimentInput): 
       : { key, operator: "In", values: [value] };
   });
   return {
-    namespaces: [placeNamespace(placement, workload.namespace)],
+    namespaces: [namespace],
     labelSelectors: selector.matchLabels,
     expressionSelectors: [...(selector.matchExpressions ?? []), ...distinctions],
   };
@@ -112,7 +117,9 @@ function buildStep(input: ExperimentInput): Step {
     ...new Set(workloads.map((each) => placeNamespace(placement, each.namespace))),
   ];
   const target = workloads.find(({ id }) => id === scenario.target);
-  const selector = target ? select(target, input) : { namespaces };
+  const selector = target
+    ? select(target, input)
+    : { namespaces, expressionSelectors: [{ key: STAND_IN_LABEL, operator: "DoesNotExist" }] };
   const container = target && findServingContainer(target)?.name;
 
   const lasting = (template: FaultTemplate, durationMs: number): Step => {
@@ -184,6 +191,14 @@ function buildStep(input: ExperimentInput): Step {
   }
 }
 
+/** Returns the objects whose readiness shows that a workload is healthy. */
+function selectReady(workload: Workload) {
+  const { kind, name } = workload;
+  if (isBuiltIn(workload) || kind === "Pod") return { kind, name };
+  const labels = Object.entries(getPodLabels(workload)).map((pair) => pair.join("="));
+  return { kind: "Pod", labelSelector: [...labels, "!job-name"].join() };
+}
+
 /** Returns the text of the experiment's file. */
 export function writeScenario(input: ExperimentInput): string {
   const { scenario, workloads, behavior, config, placement } = input;
@@ -191,13 +206,13 @@ export function writeScenario(input: ExperimentInput): string {
   const { timeout, failedRequests } = config.limits;
   const recoveryMs = getRecoveryMs(config, behavior);
 
-  const steadyState = workloads.map(({ id, kind, namespace, name }) => ({
-    name: id,
-    ready: { kind, namespace: placeNamespace(placement, namespace), name },
+  const steadyState = workloads.map((workload) => ({
+    name: workload.id,
+    ready: { ...selectReady(workload), namespace: placeNamespace(placement, workload.namespace) },
   }));
   const load = behavior.requests.map((request, i, { length }) => ({
     name: length > 1 ? `${request.backend.name}-${i + 1}` : request.backend.name,
-    perSecond: config.perSecond / length,
+    perSecond: behavior.baseline.perSecond / length,
     timeout,
     http: toHttpTarget(request, placement),
   }));

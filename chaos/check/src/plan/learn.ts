@@ -1,25 +1,27 @@
 // Learns how an application behaves, by sending it requests and watching its connections.
 import type { KubeObject } from "@flotilla/api";
-import { type Clock, errorMessage, isNonEmpty, retry, sleep, withTimeout } from "@flotilla/base";
-import { isSameWorkload } from "@flotilla/chaos-experiment";
+import { type Clock, errorMessage, isNonEmpty, retry, withTimeout } from "@flotilla/base";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import { httpCaller, prepareCall } from "@flotilla/chaos-runner";
 import type { Copy } from "../copies/copies.ts";
 import { describeObject } from "../copies/relocate.ts";
-import { MAX_REQUESTS, type RequestConfig } from "../input/config.ts";
+import { type CheckConfig, MAX_REQUESTS, type RequestConfig } from "../input/config.ts";
 import {
   type Behavior,
   type Call,
   describeRequest,
   findBackends,
+  isPlacedAs,
+  listContainers,
   type Placement,
-  placeNamespace,
   type Request,
   toHttpTarget,
 } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import type { Recorder } from "../observe/recorder.ts";
+import { calibrate, createLoad } from "./calibrate.ts";
 import { type EntryPoint, findEntryPoints, isHealthCheck, resolveRequest } from "./entry-points.ts";
+import { findWebSocket } from "./websockets.ts";
 
 /**
  * How long to retry a first request. A pod without a readiness probe may not listen yet, and the
@@ -27,9 +29,13 @@ import { type EntryPoint, findEntryPoints, isHealthCheck, resolveRequest } from 
  */
 const RESPONSE_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 250;
-const WARM_UP_REQUESTS = 20;
-const WARM_UP_INTERVAL_MS = 50;
+const WARM_UP = { perSecond: 10, durationMs: 1000 };
 const NOT_FOUND = 404;
+const MAX_REDIRECTS = 3;
+const LOGIN_PATH = /\b(log[-_]?in|sign[-_]?in|sso|saml|oauth2?|auth|authorize)\b/i;
+const PASSWORD_FIELD = /<input[^>]{0,200}type=["']?password/i;
+/** Ports that no user calls, by their names. */
+const MONITORING_PORT = /metric|prometheus|monitor|health|status|stats|debug|pprof|jmx|exporter/;
 
 export interface LearnDeps {
   clock: Clock;
@@ -54,16 +60,16 @@ class RequestError extends Error {
 }
 
 /**
- * Sends a request once, and resolves to its status code.
+ * Sends a request once, and resolves to its response.
  * @throws RequestError if there is no response
  */
-function send(request: Request, placement: Placement, deps: LearnDeps): Promise<number> {
+function send(request: Request, placement: Placement, deps: LearnDeps) {
   const { clock, requestTimeoutMs } = deps;
   return withTimeout(clock, requestTimeoutMs, async (timeout) => {
     try {
       const call = await prepareCall(toHttpTarget(request, placement), deps.requests);
       const signal = AbortSignal.any([timeout, deps.signal]);
-      return (await httpCaller(call, deps.requests)(signal)).status;
+      return await httpCaller(call, deps.requests)(signal);
     } catch (error) {
       deps.signal.throwIfAborted();
       const reason = timeout.aborted
@@ -90,15 +96,47 @@ export function tryRequest(
 
   return retry(clock, { timeoutMs, intervalMs: RETRY_INTERVAL_MS, isRetriable }, async () => {
     signal.throwIfAborted();
-    const status = await send(request, placement, deps);
-    // A proxy's redirect, as to HTTPS, never reaches the application.
-    const isSuccess = status < (isProxied ? 300 : 400);
-    if (request.status ? status === request.status : isSuccess) return { ...request, status };
+    const { status, text } = await send(request, placement, deps);
+    // An expected status says that the user knows what the request does.
+    if (status === request.status) return request;
+    // A proxy's redirect never reaches the application.
+    if (!request.status && status < (isProxied ? 300 : 400)) {
+      const isLogin = LOGIN_PATH.test(request.path) || PASSWORD_FIELD.test(text);
+      const page = isLogin && (request.method ?? "GET") === "GET" ? "a login page" : undefined;
+      return { ...request, status, shallow: status >= 300 ? "a redirect" : page };
+    }
 
     throw new RequestError(request, `HTTP ${status}`, {
       isRetriable: status >= 500 || (isProxied && status === NOT_FOUND),
     });
   });
+}
+
+/** Follows the redirects of a request as far as they stay on its host and work. */
+async function followRedirects(
+  request: Request,
+  placement: Placement,
+  deps: LearnDeps,
+): Promise<Request> {
+  let current = request;
+  for (let i = 0; i < MAX_REDIRECTS && current.shallow === "a redirect"; i++) {
+    const base = `http://${current.headers?.["host"] ?? "host.invalid"}${current.path}`;
+    const { location = "" } = await send(current, placement, deps);
+    const target = URL.parse(location, base);
+    const isLocal =
+      target?.host === new URL(base).host ||
+      target?.hostname.startsWith(`${current.backend.name}.`);
+    if (!target || !isLocal) break;
+
+    const next = { ...current, path: target.pathname + target.search, status: undefined };
+    try {
+      current = await tryRequest(next, placement, deps, 0);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      break;
+    }
+  }
+  return current;
 }
 
 /** Returns the first request of an entry point that works, and why those before it didn't. */
@@ -108,7 +146,8 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
     // Only the first candidate waits for the application to start.
     const timeoutMs = problems.length > 0 ? 0 : RESPONSE_TIMEOUT_MS;
     try {
-      return { request: await tryRequest(candidate, placement, deps, timeoutMs), problems };
+      const request = await tryRequest(candidate, placement, deps, timeoutMs);
+      return { request: await followRedirects(request, placement, deps), problems };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       problems.push(error.message);
@@ -117,29 +156,19 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
   return { request: undefined, problems };
 }
 
-/** Makes every replica open its connections. */
+/** Makes the replicas load their code and open their connections. */
 async function warmUp(requests: readonly Request[], { placement }: Copy, deps: LearnDeps) {
-  const sent: Promise<unknown>[] = [];
-  for (let i = 0; i < WARM_UP_REQUESTS; i++) {
-    sent.push(Promise.allSettled(requests.map((request) => send(request, placement, deps))));
-    await sleep(deps.clock, WARM_UP_INTERVAL_MS, deps.signal);
-  }
-  await Promise.all(sent);
+  if (requests.length === 0) return;
+  await createLoad(
+    requests,
+    placement,
+    deps,
+  )(WARM_UP.perSecond * requests.length, WARM_UP.durationMs);
 }
-
-export const isPodOf = (
-  pod: PodRecord | undefined,
-  workload: Copy["workloads"][number],
-  placement: Placement,
-) =>
-  isSameWorkload(
-    { ...workload, namespace: placeNamespace(placement, workload.namespace) },
-    pod?.owner,
-  );
 
 function listCalls({ placement, workloads }: Copy, recorder: Recorder): Call[] {
   const findId = (pod: PodRecord | undefined) =>
-    workloads.find((workload) => isPodOf(pod, workload, placement))?.id;
+    workloads.find((workload) => isPlacedAs(workload, placement, pod?.owner))?.id;
 
   const calls = new Map<string, Call>();
   for (const { client, server, isAccepted } of recorder.listConnections(0)) {
@@ -182,21 +211,21 @@ async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: Le
 
 async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: LearnDeps) {
   const { requests, problems, unused } = await findRequests(objects, copy, deps);
-  if (requests.length === 0) {
+  if (requests.length === 0 && problems.length > 0) {
     const why = problems.map((problem) => `\n  ${problem}`).join("");
     throw new Error(
-      `no request works, so there is nothing to measure. Give one with --request.${why || " The application has no Service with a cluster IP and an HTTP port."}`,
+      `no request works, so there is nothing to measure. Give one with --request.${why}`,
     );
   }
 
   for (const route of unused) {
-    deps.note(
-      `Not used, because the cluster's proxy doesn't lead it to a workload: ${describeObject(route)}`,
-    );
+    deps.note(`Skipped ${describeObject(route)}, which has no backend in this application`);
   }
-  for (const problem of problems) deps.note(`Not used, because it fails: ${problem}`);
+  for (const problem of problems) deps.note(`Skipped a request that fails: ${problem}`);
   for (const request of requests.slice(MAX_REQUESTS)) {
-    deps.note(`Not used, because there are too many entry points: ${describeRequest(request)}`);
+    deps.note(
+      `Skipped ${describeRequest(request)}, because there are more than ${MAX_REQUESTS} entry points`,
+    );
   }
   return requests.slice(0, MAX_REQUESTS);
 }
@@ -228,38 +257,96 @@ async function resolveRequests(
 }
 
 /**
- * Finds requests that work, and the workloads that they reach.
+ * Finds requests that work. There are none if no Service has an HTTP port.
  * @param given the user's requests. Without any, it looks for entry points
- * @throws Error if no request works
+ * @throws Error if all of them fail
  */
-export async function learnBehavior(
+export async function chooseRequests(
   given: readonly RequestConfig[],
   objects: readonly KubeObject[],
   copy: Copy,
   deps: LearnDeps,
-): Promise<Behavior> {
-  const { recorder, note } = deps;
+): Promise<Request[]> {
   const requests = await (given.length > 0
     ? resolveRequests(given, objects, copy, deps)
     : guessRequests(objects, copy, deps));
+  return requests.map((request, i) =>
+    isHealthCheck(copy.workloads, request) && given[i]?.status === undefined
+      ? { ...request, shallow: "a health check" }
+      : request,
+  );
+}
+
+function listIdlePorts(
+  { placement, workloads }: Copy,
+  reached: readonly string[],
+  recorder: Recorder,
+) {
+  const connections = recorder.listConnections(0).filter(({ isAccepted }) => isAccepted);
+
+  return workloads
+    .filter(({ id }) => reached.includes(id))
+    .flatMap((workload) => {
+      const own = connections.filter(({ server }) => isPlacedAs(workload, placement, server.owner));
+      const used = new Set(own.map(({ port }) => port));
+      const declared = listContainers(workload).flatMap(({ ports = [] }) => ports);
+
+      const idle = new Map<string, string>();
+      for (const { name = "", port, targetPort = port, protocol } of workload.services.flatMap(
+        ({ spec }) => spec?.ports ?? [],
+      )) {
+        const number =
+          declared.find((each) => each.name === targetPort)?.containerPort ?? targetPort;
+        if (typeof number !== "number" || MONITORING_PORT.test(name)) continue;
+        if (protocol === "TCP" && used.has(number)) continue;
+        const label = `${number}${protocol === "TCP" ? "" : `/${protocol}`}`;
+        idle.set(label, name ? `${label} (${name})` : label);
+      }
+      return [...idle.values()].map((port) => ({ workload: workload.id, port }));
+    });
+}
+
+async function listWebSockets(
+  requests: readonly Request[],
+  { placement, workloads }: Copy,
+  deps: LearnDeps,
+) {
+  const paths = new Map<string, string>();
+  for (const request of requests) {
+    const path = await findWebSocket(request, placement, deps);
+    if (path) for (const { id } of findBackends(workloads, request.backend)) paths.set(id, path);
+  }
+  return [...paths].map(([workload, path]) => ({ workload, path }));
+}
+
+/**
+ * Calibrates the load and runs the control, and finds the workloads that the requests reach.
+ * @throws Error if too many requests fail without a fault
+ */
+export async function learnBehavior(
+  requests: Request[],
+  { perSecond }: Pick<CheckConfig, "perSecond">,
+  copy: Copy,
+  deps: LearnDeps,
+): Promise<Behavior> {
+  const { recorder } = deps;
+  const baseline =
+    requests.length > 0
+      ? await calibrate(perSecond, createLoad(requests, copy.placement, deps))
+      : { perSecond: 0, requests: 0, failures: [], medianMs: 0 };
   const calls = listCalls(copy, recorder);
   const reached = listReached(requests, calls, copy);
-
-  for (const request of given.length > 0 ? [] : requests) {
-    if (!isHealthCheck(copy.workloads, request)) continue;
-    note(
-      `${describeRequest(request)} is a health check. It doesn't show whether real requests are cut off, time out, or need a dependency. Give one with --request`,
-    );
-  }
-  const unreached = copy.workloads.map(({ id }) => id).filter((id) => !reached.includes(id));
-  if (unreached.length > 0) {
-    note(
-      `No request was seen to reach ${unreached.join(", ")}, so outages there go unnoticed. Add one with --request`,
-    );
-  }
 
   const startups = recorder
     .listPods([...copy.placement.namespaces.values()])
     .map(({ createdMs, readyPeriods: [first] }) => (first?.fromMs ?? createdMs) - createdMs);
-  return { requests, calls, reached, startupMs: Math.max(0, ...startups) };
+  return {
+    requests,
+    calls,
+    reached,
+    baseline,
+    startupMs: Math.max(0, ...startups),
+    idlePorts: listIdlePorts(copy, reached, recorder),
+    webSockets: await listWebSockets(requests, copy, deps),
+  };
 }

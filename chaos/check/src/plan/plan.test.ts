@@ -4,7 +4,7 @@ import type { KubeObject } from "@flotilla/api";
 import { findHostAccess, readExperiment } from "@flotilla/chaos-experiment";
 import { readConfig } from "../input/config.ts";
 import { AS_WRITTEN, type Behavior, describeRequest, toHttpTarget } from "../model/application.ts";
-import { createWorkload } from "../testing/fixtures.ts";
+import { BASELINE, createWorkload } from "../testing/fixtures.ts";
 import { findEntryPoints, isHealthCheck, resolveRequest } from "./entry-points.ts";
 import { writeScenario } from "./experiment.ts";
 import { listScenarios, selectScenarios } from "./scenarios.ts";
@@ -43,10 +43,13 @@ test("an entry point is tried through its Ingress first, and with its probe's pa
   );
 });
 
-test("each path of an Ingress is an entry point, and one of another class is reported", () => {
+test("each path of an Ingress is an entry point, and one without a backend is reported", () => {
   const paths = ["/a", "/b"].map((path) => ({ path, backend }));
   const own = { ...ingress, spec: { rules: [{ http: { paths } }] } };
-  const other = { ...ingress, spec: { ingressClassName: "alb", defaultBackend: backend } };
+  const other = {
+    ...ingress,
+    spec: { defaultBackend: { service: { ...backend.service, name: "x" } } },
+  };
   const { found, unused } = findEntryPoints([own, other], workloads);
   assert.deepEqual([found.map(([first]) => first?.path), unused], [["/a", "/b"], [other]]);
 });
@@ -93,6 +96,9 @@ const behavior: Behavior = {
   calls: [{ from: "web", to: "db" }],
   reached: ["web", "db"],
   startupMs: 1000,
+  baseline: BASELINE,
+  webSockets: [],
+  idlePorts: [],
 };
 
 test("only a rollout is run for a workload that no request reaches", () => {

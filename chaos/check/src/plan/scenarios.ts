@@ -1,19 +1,22 @@
 // Decides which scenarios apply to an application. Pure.
 import { findRolloutProblem } from "@flotilla/chaos-runner";
-import type { Behavior, Workload } from "../model/application.ts";
+import { type Behavior, isBuiltIn, isStandIn, type Workload } from "../model/application.ts";
 import { SCENARIO_TYPES, type Scenario, type ScenarioType } from "../model/scenario.ts";
 
 const MAX_NAME_LENGTH = 63;
+
+type Traffic = Pick<Behavior, "requests" | "calls" | "reached">;
 
 interface Definition {
   /** The scenario's title. If it hits one workload, that workload's name is appended. */
   title: string;
   /** Whether the scenario applies to a workload. Undefined if it concerns the whole application. */
-  hits?: (workload: Workload, behavior: Behavior) => boolean;
+  hits?: (workload: Workload, behavior: Traffic) => boolean;
 }
 
-const isReached = ({ id }: Workload, { reached }: Behavior) => reached.includes(id);
-const canRollOut = ({ object }: Workload) => findRolloutProblem(object) === undefined;
+const isReached = ({ id }: Workload, { reached }: Traffic) => reached.includes(id);
+const canRollOut = (workload: Workload) =>
+  isBuiltIn(workload) && findRolloutProblem(workload.object) === undefined;
 
 const DEFINITIONS: Record<ScenarioType, Definition> = {
   // Even without requests, it shows whether pods exit in time.
@@ -25,7 +28,9 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
   "scale-down": {
     title: "a scale-down of",
     hits: (workload, behavior) =>
-      workload.kind !== "DaemonSet" && workload.replicas > 1 && isReached(workload, behavior),
+      ["Deployment", "StatefulSet"].includes(workload.kind) &&
+      workload.replicas > 1 &&
+      isReached(workload, behavior),
   },
   crash: { title: "a crash of", hits: isReached },
   "dependency-down": {
@@ -44,18 +49,23 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
 };
 
 /** Returns the scenarios in the order in which they run. Entry points come first. */
-export function listScenarios(workloads: readonly Workload[], behavior: Behavior): Scenario[] {
+export function listScenarios(workloads: readonly Workload[], behavior: Traffic): Scenario[] {
   const rank = ({ id }: Workload) => [...behavior.reached, id].indexOf(id);
   const sorted = workloads.toSorted((a, b) => rank(a) - rank(b));
 
   return SCENARIO_TYPES.flatMap((type): Scenario[] => {
     const { title, hits } = DEFINITIONS[type];
-    if (!hits) return [{ name: type, type, title }];
+    if (!hits) {
+      const needsRequests = type === "dns-outage" || type === "power-failure";
+      return needsRequests && behavior.requests.length === 0 ? [] : [{ name: type, type, title }];
+    }
 
     const scenarios: Scenario[] = [];
     for (const [i, workload] of sorted.entries()) {
       const { id } = workload;
       if (!hits(workload, behavior)) continue;
+      // How the application copes without its database is real, but a stand-in's flaws aren't.
+      if (isStandIn(workload) && !type.startsWith("dependency-")) continue;
       const name = `${type}-${id}`;
       const isLabel = name.length <= MAX_NAME_LENGTH && !name.includes(".");
       scenarios.push({

@@ -7,12 +7,22 @@ import {
   section,
   timeline,
 } from "@flotilla/chaos-runner";
-import { describeCause, type Finding, type ScenarioResult } from "../run/result.ts";
+import { describeSubstitution } from "../adapt/index.ts";
+import {
+  describeCause,
+  type Finding,
+  findHelpfulTrial,
+  type ScenarioResult,
+} from "../run/result.ts";
+import { drawPodGroups } from "./pod-timeline.ts";
 import {
   buildHeadline,
+  describeGap,
   formatFailures,
   formatPatch,
   formatTitle,
+  formatVerdict,
+  isPartial,
   listDetails,
   listPatchFiles,
   type Report,
@@ -22,13 +32,16 @@ import {
 /** The maximum number of scenarios with logs, which keeps the page small enough to post. */
 const MAX_LOGS = 6;
 
-function drawTimeline(title: string, result: ScenarioResult | undefined): string {
+function drawTimeline(result: ScenarioResult | undefined): string {
   const [run] = result?.outcome?.runs ?? [];
-  return run ? `<details><summary>${title}</summary>${timeline(run)}</details>` : "";
+  if (!result || !run) return "";
+  const { injectedMs, endMs } = run.observations;
+  return timeline(run, endMs, (axis) => drawPodGroups(result, axis, injectedMs));
 }
 
 function findingHtml(finding: Finding, i: number): string {
-  const { cause, result, proof } = finding;
+  const { cause, result } = finding;
+  const patched = drawTimeline(findHelpfulTrial(finding)?.after);
   const patches = listPatchFiles(finding).map(
     (file) => `<p class="caption">${e(file.path)}</p><pre>${e(formatPatch(file))}</pre>`,
   );
@@ -37,8 +50,8 @@ function findingHtml(finding: Finding, i: number): string {
     `<ul class="reasons ${cause.accepted ? "inconclusive" : "failed"}"><li>${e(describeCause(cause, result))}.</li></ul>`,
     renderHtmlFacts(listDetails(finding)),
     ...patches,
-    drawTimeline("Timeline", result),
-    drawTimeline("Timeline with the patches", proof?.after),
+    `<details open><summary>Timeline</summary>${drawTimeline(result)}</details>`,
+    patched && `<details><summary>Timeline with the patch</summary>${patched}</details>`,
   ].join("");
 }
 
@@ -49,10 +62,10 @@ function scenarioHtml(result: ScenarioResult, { hasLogs }: { hasLogs: boolean })
   const details = [failures, summarizeResult(result)].filter(Boolean).join("; ");
   const body = [
     list(causes.map((cause) => `${describeCause(cause, result)}.`)),
-    run ? timeline(run) : "",
+    drawTimeline(result),
     run && hasLogs ? logsHtml(run) : "",
   ];
-  return `<details class="run ${verdict}"><summary>${e(scenario.name)} <b>${verdict}</b> <span class="soft">${e(details)}</span></summary>${body.join("")}</details>`;
+  return `<details class="run ${verdict}"><summary>${e(scenario.name)} <b>${formatVerdict(result)}</b> <span class="soft">${e(details)}</span></summary>${body.join("")}</details>`;
 }
 
 /** Renders a self-contained page: the findings with their patches, and then every scenario. */
@@ -69,13 +82,23 @@ export function toHtml(report: Report): string {
 
   const sections = [
     section("Findings", findings.map(findingHtml).join("\n")),
+    section("Not checked", list(report.gaps.map(describeGap))),
     section(
       "Scenarios",
       results.map((each) => scenarioHtml(each, { hasLogs: withLogs.includes(each) })).join("\n"),
     ),
+    section("Adaptation", list(report.substitutions.map(describeSubstitution))),
     section("Notes", list(report.notes.map((note) => `${note}.`))),
     section("Conditions", renderHtmlFacts([...report.plan, ...report.conditions])),
   ];
   const header = `<h1 class="sentence">${e(headline)}</h1>`;
-  return renderHtmlReport({ name, date, verdict, headline, header, sections });
+  return renderHtmlReport({
+    name,
+    date,
+    verdict,
+    tally: isPartial(report) ? "in part" : "",
+    headline,
+    header,
+    sections,
+  });
 }

@@ -1,6 +1,19 @@
 import { renderJUnit, type TestCase } from "@flotilla/chaos-runner";
-import { describeCause, type JudgedCause, listFlaws, type ScenarioResult } from "../run/result.ts";
-import { buildHeadline, listPatchFiles, type Report } from "./report.ts";
+import {
+  conclude,
+  describeCause,
+  type JudgedCause,
+  listFlaws,
+  type ScenarioResult,
+} from "../run/result.ts";
+import {
+  buildHeadline,
+  getAdvice,
+  getFinalId,
+  isPartial,
+  listPatchFiles,
+  type Report,
+} from "./report.ts";
 
 const causeToJson = (cause: JudgedCause) => ({
   cause: cause.name,
@@ -16,6 +29,8 @@ const resultToJson = (result: ScenarioResult) => ({
   type: result.scenario.type,
   target: result.scenario.target,
   verdict: result.verdict,
+  partial: result.isPartial,
+  recovered: !result.isDown,
   remark: result.remark,
   requests: result.requests,
   failedRequests: result.failedRequests,
@@ -28,20 +43,25 @@ const resultToJson = (result: ScenarioResult) => ({
 export function toJson(report: Report): string {
   const { name, date, verdict, plan, conditions, notes, blockedEgress } = report;
   const findings = report.findings.map((finding) => {
-    const { id, cause, result, scenarios, wasHidden, proof } = finding;
+    const { cause, result, scenarios, wasHidden, trials, symptoms } = finding;
+    const { name, certainty } = conclude(finding);
     return {
-      id,
+      id: getFinalId(finding),
       ...causeToJson(cause),
+      cause: name,
+      certainty,
       text: describeCause(cause, result),
-      advice: cause.advice,
+      advice: getAdvice(finding),
       scenarios,
       hidden: wasHidden,
-      proof: proof && {
-        proved: proof.isProved,
-        problem: proof.problem,
-        before: resultToJson(result),
-        after: proof.after && resultToJson(proof.after),
-      },
+      trials: trials.map(({ hypothesis: { change, caveat }, outcome, problem, after }) => ({
+        change,
+        outcome,
+        problem,
+        caveat,
+        after: after && resultToJson(after),
+      })),
+      symptoms: symptoms.map((each) => describeCause(each.cause, each.result)),
       patches: listPatchFiles(finding).map(({ path }) => path),
     };
   });
@@ -50,8 +70,11 @@ export function toJson(report: Report): string {
     application: name,
     date,
     verdict,
+    partial: isPartial(report),
     headline: buildHeadline(report),
     findings,
+    notChecked: report.gaps.map(({ workload, text, accepted }) => ({ workload, text, accepted })),
+    substitutions: report.substitutions,
     scenarios: report.results.map(resultToJson),
     plan: Object.fromEntries(plan),
     conditions: Object.fromEntries(conditions),
@@ -63,13 +86,15 @@ export function toJson(report: Report): string {
 
 function toTestCase(result: ScenarioResult): TestCase {
   const { scenario, verdict, causes, remark, durationMs } = result;
-  const describe = (cause: JudgedCause) => `${describeCause(cause, result)}. ${cause.advice ?? ""}`;
+  const describe = (cause: JudgedCause) => `${describeCause(cause, result)}.`;
   const flaws = listFlaws(result).filter(({ accepted }) => !accepted);
   const others = causes.filter((cause) => !flaws.includes(cause));
 
   const output = others.map(describe).join("\n");
   const testCase = { name: scenario.name, verdict, durationMs, output };
-  if (verdict !== "failed") return { ...testCase, details: remark };
+  if (verdict !== "failed") {
+    return { ...testCase, details: [remark, ...flaws.map(describe)].filter(Boolean).join("\n") };
+  }
   return {
     ...testCase,
     message: flaws.map(({ name }) => name).join(", "),
@@ -78,11 +103,20 @@ function toTestCase(result: ScenarioResult): TestCase {
 }
 
 /**
- * Renders the JUnit XML report. Each scenario is a test case. An interruption is one more, so that
- * the suite doesn't pass.
+ * Renders the JUnit XML report. Each scenario is a test case. An interruption or what wasn't
+ * checked is one more, so that the suite doesn't pass.
  */
-export function toJUnit({ name, verdict, results }: Report): string {
+export function toJUnit({ name, verdict, results, gaps }: Report): string {
   const cases = results.map(toTestCase);
   if (verdict === "aborted") cases.push({ name: "check", verdict });
+  const unchecked = gaps.filter(({ accepted }) => !accepted).map(({ text }) => text);
+  if (unchecked.length > 0) {
+    cases.push({
+      name: "coverage",
+      verdict: "inconclusive",
+      message: "not checked",
+      details: unchecked.join("\n"),
+    });
+  }
   return renderJUnit(name, cases);
 }

@@ -6,12 +6,15 @@ import {
   renderMarkdownReport,
   renderMarkdownTable,
 } from "@flotilla/chaos-runner";
+import { describeSubstitution } from "../adapt/index.ts";
 import { describeCause } from "../run/result.ts";
 import {
   buildHeadline,
+  describeGap,
   formatFailures,
   formatPatch,
   formatTitle,
+  formatVerdict,
   listDetails,
   listPatchFiles,
   type Report,
@@ -19,6 +22,9 @@ import {
 } from "./report.ts";
 
 const COLUMNS = ["Scenario", "Result", "Failed requests", "Cause"].map((title) => ({ title }));
+
+const listSection = (title: string, items: string[]): string[] =>
+  items.length > 0 ? [`### ${title}`, bullets(items)] : [];
 
 /** Renders a summary for a CI job's summary page or a pull request. It has no local paths. */
 export function toMarkdown(report: Report): string {
@@ -30,15 +36,22 @@ export function toMarkdown(report: Report): string {
   ]);
 
   const rows = report.results.map((result) => {
-    const { scenario, verdict } = result;
-    const cells = [scenario.name, verdict, formatFailures(result), summarizeResult(result)];
+    const cells = [
+      result.scenario.name,
+      formatVerdict(result),
+      formatFailures(result),
+      summarizeResult(result),
+    ];
     return cells.map(escaped);
   });
 
   const blocks = [
     ...findings,
+    ...listSection("Not checked", report.gaps.map(describeGap)),
     "### Scenarios",
     renderMarkdownTable(COLUMNS, rows),
+    ...listSection("Adaptation", report.substitutions.map(describeSubstitution)),
+    "### Conditions",
     renderMarkdownFacts([...report.plan, ...report.conditions]),
     bullets(report.notes.map((note) => `${note}.`)),
   ];

@@ -5,8 +5,18 @@ import type { Verdict } from "@flotilla/chaos-runner";
 import { type Fact, formatCount } from "@flotilla/chaos-runner";
 import type { BlockedDestination } from "@flotilla/rpc/control";
 import { stringify } from "yaml";
+import type { Substitution } from "../adapt/draft.ts";
 import type { Patch } from "../diagnoses/diagnosis.ts";
-import { type Finding, listFlaws, type ScenarioResult } from "../run/result.ts";
+import type { Gap } from "../run/coverage.ts";
+import {
+  conclude,
+  describeCause,
+  type Finding,
+  findHelpfulTrial,
+  identifyCause,
+  listFlaws,
+  type ScenarioResult,
+} from "../run/result.ts";
 
 export interface Report {
   /** The application's name. */
@@ -17,6 +27,9 @@ export interface Report {
   plan: Fact[];
   /** The conditions under which the check ran: the cluster's components and their timing. */
   conditions: Fact[];
+  /** How what has run differs from the manifests. */
+  substitutions: Substitution[];
+  gaps: Gap[];
   /** Notes about the limits of the check, such as what it has skipped. */
   notes: string[];
   /** What the application has tried to reach outside its cluster. A note lists them too. */
@@ -30,9 +43,18 @@ export interface PatchFile extends Patch {
   path: string;
 }
 
-/** Returns the files for a finding's patches, or none unless the patches are proved. */
-export function listPatchFiles({ id, cause, proof }: Finding): PatchFile[] {
-  const patches = proof?.isProved ? (cause.patches ?? []) : [];
+/** Returns whether a check has passed, although it couldn't see something that isn't accepted. */
+export const isPartial = ({ verdict, gaps }: Report): boolean =>
+  verdict === "passed" && gaps.some(({ accepted }) => !accepted);
+
+/** Returns a finding's ID after its trials, which may have shown another cause. */
+export const getFinalId = (finding: Finding): string =>
+  identifyCause({ ...finding.cause, name: conclude(finding).name }, finding.result.scenario);
+
+/** Returns the files for a finding's patches, or none unless they have helped. */
+export function listPatchFiles(finding: Finding): PatchFile[] {
+  const id = getFinalId(finding);
+  const patches = findHelpfulTrial(finding)?.hypothesis.patches ?? [];
   return patches.map((patch) => {
     const suffix = patches.length > 1 ? `-${patch.object.kind?.toLowerCase()}` : "";
     return { ...patch, path: `patches/${id}${suffix}.yaml` };
@@ -57,21 +79,40 @@ export function formatPatchCommand({ type, object }: Patch, path: string): strin
   return `kubectl${namespace} patch ${kind.toLowerCase()} ${metadata.name} --patch-file ${path}`;
 }
 
-export function buildHeadline({ verdict, findings, results }: Report): string {
+export function buildHeadline({ verdict, findings, results, gaps }: Report): string {
   const scenarios = formatCount(results.length, "scenario");
   const open = findings.filter(({ cause }) => !cause.accepted);
   const accepted = findings.length - open.length;
   const unclear = results.filter((result) => result.verdict === "inconclusive").length;
-  const proved = open.filter(({ proof }) => proof?.isProved).length;
+  const proved = open.filter((finding) => conclude(finding).certainty === "proved").length;
+  const unchecked = gaps.filter(({ accepted }) => !accepted).length;
+  const down = results.filter(({ isDown, verdict }) => isDown && verdict === "failed");
 
-  return [
+  const counts = [
     `${open.length > 0 ? formatCount(open.length, "finding") : "no finding"} in ${scenarios}`,
     ...(proved > 0 ? [`${proved} with a proved patch`] : []),
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
     ...(unclear > 0 ? [`${formatCount(unclear, "scenario")} without a verdict`] : []),
     ...(verdict === "aborted" ? ["before the check was interrupted"] : []),
   ].join(", ");
+  return [
+    ...(down.length > 0
+      ? [
+          `the application didn't recover from ${down.map(({ scenario }) => scenario.title).join(", nor from ")}`,
+        ]
+      : []),
+    counts,
+    ...(unchecked > 0
+      ? [`${unchecked === 1 ? "1 part was" : `${unchecked} parts were`} not checked`]
+      : []),
+  ].join("; ");
 }
+
+export const formatVerdict = ({ verdict, isPartial }: ScenarioResult): string =>
+  isPartial ? "passed in part" : verdict;
+
+export const describeGap = ({ text, accepted }: Gap): string =>
+  accepted ? `${text} Accepted: ${accepted}` : text;
 
 /** Formats a scenario's failed requests as "93 of 870", or "93 of 870 (2 unavoidable)". */
 export function formatFailures({ failedRequests, requests, causes }: ScenarioResult): string {
@@ -90,28 +131,71 @@ export const summarizeResult = (result: ScenarioResult): string =>
       const where = workload && workload !== result.scenario.target ? ` (${workload})` : "";
       return `${name}${where}${accepted ? ", accepted" : ""}`;
     }),
+    ...(result.isDown ? ["didn't recover"] : []),
     ...(result.remark ? [result.remark] : []),
   ].join("; ");
 
-export const formatTitle = ({ cause: { name, workload } }: Finding): string =>
-  workload ? `${name} (${workload})` : name;
+/** Formats a finding's cause, such as "no-prestop (web), proved". */
+export function formatTitle(finding: Finding): string {
+  const { name, certainty } = conclude(finding);
+  const { workload } = finding.cause;
+  return `${name}${workload ? ` (${workload})` : ""}${name === "unknown" ? "" : `, ${certainty}`}`;
+}
+
+/** Returns what to do about a finding. It omits the advice of patches that haven't helped. */
+export function getAdvice(finding: Finding): string | undefined {
+  const { cause, trials } = finding;
+  const helpful = findHelpfulTrial(finding);
+  if (helpful) return helpful.hypothesis.advice;
+
+  const next = cause.hypotheses?.find(
+    (hypothesis) =>
+      !trials.some((trial) => trial.hypothesis === hypothesis && trial.outcome === "ineffective"),
+  );
+  if (!next) return cause.advice;
+  const untested = `${next.advice}${next.caveat ? ` ${next.caveat}.` : ""} (Not tested.)`;
+  return [
+    next.proves ? cause.advice : untested,
+    next.proves ? `Or: ${untested}` : cause.advice && `Or: ${cause.advice}`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function describeTrial(
+  { hypothesis, outcome, after, problem }: Finding["trials"][number],
+  { result }: Finding,
+): Fact {
+  if (outcome !== "helped" || !after) {
+    return [
+      outcome === "undecided" ? "Undecided" : "Tried in vain",
+      `${hypothesis.change}; ${problem}.`,
+    ];
+  }
+
+  const isBlocked = result.outcome?.runs[0]?.problems.some(({ blocked }) => blocked);
+  const sentences = [
+    result.requests > 0 &&
+      `${formatFailures(result)} requests failed without the patch, and ${formatFailures(after)} with it`,
+    isBlocked && "The operation now completes",
+    result.failedRequests === 0 && !isBlocked && "The flaw is gone",
+    hypothesis.caveat,
+  ];
+  return [hypothesis.caveat ? "Helped" : "Proved", `${sentences.filter(Boolean).join(". ")}.`];
+}
 
 /** Returns the details that a report shows below a finding's cause. */
-export function listDetails({ cause, proof, result, scenarios, wasHidden }: Finding): Fact[] {
+export function listDetails(finding: Finding): Fact[] {
+  const { cause, result, scenarios, wasHidden, trials, symptoms } = finding;
   const others = scenarios.filter((name) => name !== result.scenario.name);
   const facts: Fact[] = [
     ["Hidden", wasHidden ? "It only appears once the patches above are applied." : ""],
+    ["Doubt", result.verdict === "inconclusive" ? `${result.remark}.` : ""],
     ["Also in", others.join(", ")],
     ["Accepted", cause.accepted ?? ""],
-    ["Fix", cause.accepted ? "" : (cause.advice ?? "")],
+    ["Fix", cause.accepted ? "" : (getAdvice(finding) ?? "")],
+    ...trials.map((trial) => describeTrial(trial, finding)),
+    ...symptoms.map((each): Fact => ["Also gone", `${describeCause(each.cause, each.result)}.`]),
   ];
-
-  if (proof?.isProved && proof.after) {
-    const change = `${formatFailures(result)} requests failed without the patches, and ${formatFailures(proof.after)} with them`;
-    const isBlocked = result.outcome?.runs[0]?.problems.some(({ blocked }) => blocked);
-    facts.push(["Proved", `${change}.${isBlocked ? " The operation now completes." : ""}`]);
-  } else if (proof) {
-    facts.push(["Not proved", `${proof.problem}.`]);
-  }
   return facts.filter(([, text]) => text);
 }

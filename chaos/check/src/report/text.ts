@@ -1,11 +1,15 @@
 import { table } from "@flotilla/base";
 import { type Fact, formatFacts } from "@flotilla/chaos-runner";
+import { describeSubstitution } from "../adapt/index.ts";
 import { describeCause } from "../run/result.ts";
 import {
   buildHeadline,
+  describeGap,
   formatFailures,
   formatPatchCommand,
   formatTitle,
+  formatVerdict,
+  isPartial,
   listDetails,
   listPatchFiles,
   type Report,
@@ -19,7 +23,7 @@ import {
 export function toText(report: Report, directory: string): string {
   const rows = report.results.map((result) => [
     result.scenario.name,
-    result.verdict,
+    formatVerdict(result),
     formatFailures(result),
     summarizeResult(result),
   ]);
@@ -40,8 +44,13 @@ export function toText(report: Report, directory: string): string {
       ? `\n${table([["SCENARIO", "RESULT", "FAILED REQUESTS", "CAUSE"], ...rows])}`
       : "",
     ...findings,
-    `\n${report.verdict.toUpperCase()}: ${buildHeadline(report)}\n`,
-    formatFacts([...report.conditions, ...report.notes.map((note): Fact => ["Note", `${note}.`])]),
+    `\n${report.verdict.toUpperCase()}${isPartial(report) ? " IN PART" : ""}: ${buildHeadline(report)}\n`,
+    formatFacts([
+      ...report.gaps.map((gap): Fact => ["Not checked", describeGap(gap)]),
+      ...report.substitutions.map((each): Fact => ["Adapted", describeSubstitution(each)]),
+      ...report.conditions,
+      ...report.notes.map((note): Fact => ["Note", `${note}.`]),
+    ]),
     `Report: ${directory}/report.html\n`,
   ].join("");
 }

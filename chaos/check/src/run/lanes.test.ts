@@ -6,18 +6,14 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Copy } from "../copies/copies.ts";
 import { CopyPool } from "../copies/pool.ts";
 import type { Cause, CauseName } from "../diagnoses/index.ts";
-import { patchWorkload } from "../diagnoses/patches.ts";
 import { readConfig } from "../input/config.ts";
 import type { Scenario, ScenarioType } from "../model/scenario.ts";
 import { toJUnit } from "../report/machine-readable.ts";
-import { listPatchFiles } from "../report/report.ts";
-import { createWorkload, fail } from "../testing/fixtures.ts";
+import { fail } from "../testing/fixtures.ts";
 import { Lanes } from "./lanes.ts";
-import { proveFixes } from "./prove.ts";
 import { decideVerdict, judgeCauses, listFindings, type ScenarioResult } from "./result.ts";
 import { findDoubt } from "./run-scenario.ts";
 
-const web = createWorkload("web");
 const scenario = (name: string, type: ScenarioType = "rollout"): Scenario => ({
   name,
   type,
@@ -25,13 +21,12 @@ const scenario = (name: string, type: ScenarioType = "rollout"): Scenario => ({
 });
 const SCENARIOS = [..."abcdefg"].map((name) => scenario(name)).concat(scenario("drain", "drain"));
 
-const cause = (name: CauseName, replicas?: number): Cause => ({
+const cause = (name: CauseName): Cause => ({
   name,
   workload: "web",
   isUnavoidable: false,
   failures: [fail(0)],
   text: name,
-  ...(replicas && { patches: [patchWorkload(web, { replicas })] }),
 });
 
 const result = (of: Scenario, ...causes: Cause[]): ScenarioResult => ({
@@ -53,6 +48,7 @@ async function runLanes(
   { canCopy = true, damaging = "" } = {},
 ) {
   const clock = new FakeClock();
+  const notes: string[] = [];
   const live = new Set<unknown>();
   const runs: { name: string; copy: Copy; copies: number }[] = [];
 
@@ -84,30 +80,31 @@ async function runLanes(
       return { ...result(each, ...causes), outcome };
     },
     onResult() {},
-    note() {},
+    note: (text) => notes.push(text),
     signal,
   });
 
   const running = lanes.runAll(SCENARIOS);
   await clock.advanceAsync(60_000);
-  return { results: await running, runs };
+  return { results: await running, runs, notes };
 }
 
 test("scenarios share the lanes, but the first and those on nodes run alone", async () => {
   const { results, runs } = await runLanes(() => []);
-  assert.equal(decideVerdict(results), "passed");
+  assert.equal(decideVerdict(results, []), "passed");
   assert.deepEqual(
     runs.map(({ copies }) => copies),
     [1, 3, 3, 3, 3, 3, 3, 1],
   );
 });
 
-test("a failure that only happens in parallel isn't reported", async () => {
-  const { results, runs } = await runLanes((name, copies) =>
+test("a failure that only happens in parallel is no finding, but is noted", async () => {
+  const { results, runs, notes } = await runLanes((name, copies) =>
     name === "c" && copies > 1 ? [cause("unknown")] : [],
   );
-  assert.equal(decideVerdict(results), "passed");
+  assert.equal(decideVerdict(results, []), "passed");
   assert.equal(runs.filter(({ name }) => name === "c").length, 2);
+  assert.match(notes.join(), /1 of 100 requests failed in c/);
 });
 
 test("a flaw is confirmed once, however many scenarios show it", async () => {
@@ -156,42 +153,6 @@ test("a run that didn't recover is no pass, unless an accepted finding explains 
   assert.equal(findDoubt(scenario("a"), { ...run, hasRecovered: true }, []), undefined);
 });
 
-/**
- * Proves the patch of one finding.
- * @param rerun gets the patched number of replicas
- */
-async function prove(rerun: (replicas: number, of: Scenario) => ScenarioResult) {
-  const [first] = SCENARIOS as [Scenario];
-  const findings = listFindings([result(first, cause("single-replica", 3))]);
-  await proveFixes(findings, SCENARIOS, [web.object], {
-    onRound() {},
-    rerun: async ([object], scenarios) =>
-      scenarios.map((each) => rerun((object as any).spec.replicas, each)),
-  });
-  return findings.map((finding) => [finding.id, listPatchFiles(finding).length]);
-}
-
-test("a proved patch may reveal the next finding, which is proved in turn", async () => {
-  const found = await prove((replicas, of) =>
-    replicas === 3 ? result(of, cause("no-budget", 4)) : result(of),
-  );
-  assert.deepEqual(found, [
-    ["single-replica-web", 1],
-    ["no-budget-web", 1],
-  ]);
-});
-
-test("a patch isn't handed out if its cause stays, it breaks something, or the run has no verdict", async () => {
-  const reruns = [
-    (of: Scenario) => result(of, cause("single-replica")),
-    (of: Scenario) => result(of, cause("operation-blocked")),
-    (of: Scenario): ScenarioResult => ({ ...result(of), verdict: "inconclusive" }),
-  ];
-  for (const rerun of reruns) {
-    assert.deepEqual(await prove((_, of) => rerun(of)), [["single-replica-web", 0]]);
-  }
-});
-
 test("JUnit tells failures from scenarios without a verdict, and an interruption from a pass", () => {
   const results = [
     result(scenario("a"), cause("no-prestop")),
@@ -203,6 +164,8 @@ test("JUnit tells failures from scenarios without a verdict, and an interruption
     plan: [],
     conditions: [],
     notes: [],
+    gaps: [],
+    substitutions: [],
     blockedEgress: [],
     findings: [],
   };

@@ -2,7 +2,7 @@ import { type Clock, errorMessage } from "@flotilla/base";
 import type { Copy } from "../copies/copies.ts";
 import { type CopyPool, MAIN_LANE } from "../copies/pool.ts";
 import { type Scenario, touchesNodes } from "../model/scenario.ts";
-import { listFindingIds, type ScenarioResult } from "./result.ts";
+import { describeCause, listFindingIds, listFlaws, type ScenarioResult } from "./result.ts";
 
 export interface LanesDeps {
   clock: Clock;
@@ -143,6 +143,14 @@ export class Lanes {
 
     const found = await this.pool.acquire(lane).then(runOnCopy, skip);
     signal.throwIfAborted();
+
+    // A failure that the repetition doesn't show is no finding, but the report still has it.
+    const earlier = this.results.get(scenario);
+    const flaws = earlier ? listFlaws(earlier) : [];
+    if (earlier && flaws.length > 0 && listFlaws(found).length === 0) {
+      const causes = flaws.map((cause) => describeCause(cause, earlier)).join("; ");
+      this.deps.note(`This only happened while other scenarios ran too, and not alone: ${causes}`);
+    }
     const result = { ...found, wasAlone: alone, durationMs: clock.monotonic() - startMs };
     this.results.set(scenario, result);
     this.deps.onResult(result, !this.needsConfirmation(result));

@@ -1,8 +1,10 @@
 // Pure functions that turn the results of scenarios into findings and a verdict.
 import type { Outcome, Verdict } from "@flotilla/chaos-runner";
+import type { Hypothesis } from "../diagnoses/diagnosis.ts";
 import type { Cause } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
 import type { Scenario } from "../model/scenario.ts";
+import type { PodRow } from "../report/pod-timeline.ts";
 
 export interface JudgedCause extends Cause {
   /** Why the user accepts this cause. */
@@ -17,6 +19,11 @@ export interface ScenarioResult {
   requests: number;
   failedRequests: number;
   causes: JudgedCause[];
+  /** Whether the application still didn't work when the time for its recovery was over. */
+  isDown?: boolean;
+  /** Whether it has passed, but says little because of something that wasn't checked. */
+  isPartial?: boolean;
+  pods?: PodRow[];
   /** Whether no other scenario ran at the same time. */
   wasAlone: boolean;
   durationMs: number;
@@ -39,23 +46,61 @@ export interface Finding {
   scenarios: string[];
   /** Whether the flaw only appeared with the patches for other findings. */
   wasHidden: boolean;
-  proof?: Proof;
+  /** The hypotheses that have been tried, in order. Only the last can have helped. */
+  trials: Trial[];
+  /** Other findings that this one's patch has removed too. */
+  symptoms: Finding[];
 }
 
-/** The result of repeating a finding's scenarios with its patches. */
-export interface Proof {
-  isProved: boolean;
-  /** The same scenario with the patches. Undefined if the patched application didn't start. */
+/** The result of repeating a finding's scenarios with the patches of a hypothesis. */
+export interface Trial {
+  hypothesis: Hypothesis;
+  outcome: "helped" | "ineffective" | "undecided";
+  /** The same scenario with the patches. Undefined if they couldn't be applied. */
   after: ScenarioResult | undefined;
-  /** Why the patches aren't proved. */
+  /** Why the patches didn't help, or why that is unknown. */
   problem?: string | undefined;
 }
 
-/** Returns the ID of a cause's finding. A vague cause gets a separate ID in each scenario. */
-export function identifyCause({ name, workload }: Cause, scenario: Scenario): string {
-  const isVague = name === "unknown" || name === "operation-blocked";
-  return [name, isVague ? scenario.name : workload].filter(Boolean).join("-");
+/**
+ * - proved: a patch has removed the failures, and changes nothing else.
+ * - observed: the evidence shows the cause directly, or a patch with side effects has removed it.
+ * - suspected: the cause only fits the times of the failures.
+ */
+export type Certainty = "proved" | "observed" | "suspected";
+
+export const findHelpfulTrial = ({ trials }: Finding): Trial | undefined =>
+  trials.find(({ outcome }) => outcome === "helped");
+
+/** Returns the cause of a finding after its trials, and how certain that is. */
+export function conclude(finding: Finding): { name: Cause["name"]; certainty: Certainty } {
+  const { cause, trials } = finding;
+  const { hypothesis } = findHelpfulTrial(finding) ?? {};
+  if (hypothesis) {
+    return {
+      name: hypothesis.proves ?? cause.name,
+      certainty: hypothesis.caveat ? "observed" : "proved",
+    };
+  }
+
+  // If the cause's own remedy fails, the evidence was misread.
+  const own = trials.filter(({ hypothesis }) => !hypothesis.proves);
+  const isRefuted =
+    !cause.advice && own.length > 0 && own.every(({ outcome }) => outcome === "ineffective");
+  if (isRefuted) return { name: cause.isObserved ? cause.name : "unknown", certainty: "suspected" };
+  return { name: cause.name, certainty: cause.isObserved ? "observed" : "suspected" };
 }
+
+/** Returns whether a cause only says that something went wrong. */
+export const isVague = ({ name }: Pick<Cause, "name">): boolean =>
+  name === "unknown" || name === "operation-blocked";
+
+/** Returns the ID of a cause's finding. A vague cause gets a separate ID in each scenario. */
+export const identifyCause = (
+  cause: Pick<Cause, "name" | "workload">,
+  scenario: Scenario,
+): string =>
+  [cause.name, isVague(cause) ? scenario.name : cause.workload].filter(Boolean).join("-");
 
 export const listFlaws = ({ causes }: Pick<ScenarioResult, "causes">): JudgedCause[] =>
   causes.filter(({ isUnavoidable }) => !isUnavoidable);
@@ -78,7 +123,7 @@ export function judgeCauses(causes: readonly Cause[], config: CheckConfig): Judg
   });
 }
 
-/** Groups the flaws of all scenarios, in the order in which they were found. */
+/** Groups the flaws of all scenarios, in the order in which they were found. Lasting outages come first. */
 export function listFindings(results: readonly ScenarioResult[]): Finding[] {
   const all = results.flatMap((result) =>
     listFlaws(result).map((cause) => ({
@@ -88,25 +133,32 @@ export function listFindings(results: readonly ScenarioResult[]): Finding[] {
     })),
   );
   const weigh = ({ cause, result }: (typeof all)[number]) =>
-    2 * Number(!cause.accepted) + Number(result.wasAlone);
+    4 * Number(!cause.accepted) + 2 * Number(result.wasAlone) + Number(result.isDown ?? false);
 
   const findings: Finding[] = [];
   for (const same of Map.groupBy(all, ({ id }) => id).values()) {
     const [best] = same.toSorted((a, b) => weigh(b) - weigh(a));
     const scenarios = [...new Set(same.map(({ result }) => result.scenario.name))];
-    if (best) findings.push({ ...best, scenarios, wasHidden: false });
+    if (best) findings.push({ ...best, scenarios, wasHidden: false, trials: [], symptoms: [] });
   }
-  return findings;
+  return findings.sort(
+    (a, b) => Number(b.result.isDown ?? false) - Number(a.result.isDown ?? false),
+  );
 }
 
 /**
- * Returns the verdict of the whole check. A finding is certain, so it outweighs a scenario without
- * a verdict.
+ * Returns the verdict of the whole check. A flaw outweighs a scenario without a verdict, and a pass
+ * needs at least one scenario that has checked what it is about.
  */
-export function decideVerdict(results: readonly ScenarioResult[]): ScenarioResult["verdict"] {
+export function decideVerdict(
+  results: readonly ScenarioResult[],
+  findings: readonly Finding[],
+): ScenarioResult["verdict"] {
   const verdicts = results.map(({ verdict }) => verdict);
-  if (verdicts.includes("failed")) return "failed";
-  return verdicts.includes("inconclusive") || results.length === 0 ? "inconclusive" : "passed";
+  if (verdicts.includes("failed") || findings.some(findHelpfulTrial)) return "failed";
+  return verdicts.includes("inconclusive") || results.every(({ isPartial }) => isPartial)
+    ? "inconclusive"
+    : "passed";
 }
 
 /**

@@ -1,11 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import type { Experiment } from "@flotilla/chaos-experiment";
-import {
-  durationToMs,
-  findWorkload,
-  isSameWorkload,
-  readExperiment,
-} from "@flotilla/chaos-experiment";
+import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
 import type { Outcome, Run } from "@flotilla/chaos-runner";
 import { countedSamples, isFailure } from "@flotilla/chaos-runner";
 import { loadText } from "@flotilla/process";
@@ -13,12 +8,18 @@ import type { Copy } from "../copies/copies.ts";
 import type { Evidence } from "../diagnoses/diagnosis.ts";
 import { diagnose } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
-import { AS_WRITTEN, type Behavior, placeNamespace } from "../model/application.ts";
+import {
+  AS_WRITTEN,
+  type Behavior,
+  findOwner,
+  isPlacedAs,
+  placeNamespace,
+} from "../model/application.ts";
 import type { Scenario } from "../model/scenario.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { writeScenario } from "../plan/experiment.ts";
-import { isPodOf } from "../plan/learn.ts";
-import { judgeCauses, listFlaws, type ScenarioResult } from "./result.ts";
+import { listPodRows } from "../report/pod-timeline.ts";
+import { isVague, judgeCauses, listFlaws, type ScenarioResult } from "./result.ts";
 
 const CREDENTIAL_HEADER = /auth|cookie|token|key|secret|password/i;
 
@@ -48,8 +49,9 @@ function chooseLostNode(
   const score = (node: string) =>
     workloads.reduce((sum, workload) => {
       if (!reached.includes(workload.id)) return sum;
-      const ref = { ...workload, namespace: placeNamespace(placement, workload.namespace) };
-      const { length } = listOn(node).filter((pod) => isSameWorkload(ref, findWorkload(pod)));
+      const { length } = listOn(node).filter((pod) =>
+        isPlacedAs(workload, placement, findOwner(pod)),
+      );
       return sum + (length >= workload.replicas ? 100 * length : length);
     }, 0);
 
@@ -73,7 +75,7 @@ function collectEvidence(
   run: Run,
   lostNode: string | undefined,
   { behavior, config, recorder }: ScenarioDeps,
-): Evidence {
+): Omit<Evidence, "requests" | "failures"> {
   const { steadyMs, injectedMs: startMs, endMs, faultsEndedMs = endMs } = run.observations;
   const namespaces = [...placement.namespaces.values()];
   const pods = recorder
@@ -84,9 +86,14 @@ function collectEvidence(
     scenario,
     calls: behavior.calls,
     reached: behavior.reached,
+    baseline: behavior.baseline,
     workloads: workloads.map((workload) => ({
       ...workload,
-      pods: pods.filter((pod) => isPodOf(pod, workload, placement)),
+      pods: pods.filter(({ owner }) => isPlacedAs(workload, placement, owner)),
+      creationError: recorder.findCreationError(
+        { ...workload, namespace: placeNamespace(placement, workload.namespace) },
+        startMs,
+      ),
     })),
     connections: recorder
       .listConnections(steadyMs)
@@ -175,36 +182,43 @@ export async function runScenario(
     .filter(({ kind }) => kind === "http")
     .flatMap((series) => countedSamples(series, run.observations));
   const failures = samples.filter(isFailure);
-  const evidence = collectEvidence(scenario, copy, run, lostNode, deps);
-  const causes = judgeCauses(diagnose(evidence, failures), config);
+  const evidence = {
+    ...collectEvidence(scenario, copy, run, lostNode, deps),
+    requests: samples.length,
+    failures,
+  };
+  const causes = judgeCauses(diagnose(evidence), config);
   const result = {
     ...emptyResult,
     ...runFields,
     requests: samples.length,
     failedRequests: failures.length,
+    causes,
+    isDown: !run.hasRecovered && evidence.blocked.length === 0,
+    pods: listPodRows(evidence),
   };
 
-  // CPU starvation can cause timeouts and lost events. If the host was busy or events were lost,
-  // only the causes with specific evidence count.
+  // CPU starvation can cause timeouts and lost events, so a vague cause then leaves the scenario
+  // without a verdict. It doesn't explain an application that stays down.
   let disturbance: string | undefined;
   if (run.load.isBusy) {
     disturbance = `the host was busy: ${loadText(run.load)}`;
   } else if (recorder.hasOverflowed(evidence.startMs)) {
     disturbance = "a node has lost events of connections";
   }
-  const certain = disturbance
-    ? causes.filter(({ name }) => !["unknown", "operation-blocked"].includes(name))
-    : causes;
-  if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted)) {
-    return { ...result, causes: certain, verdict: "failed" };
+  const flaws = listFlaws(result).filter(({ accepted }) => !accepted);
+  if (flaws.length > 0) {
+    const isExcused = disturbance && flaws.every(isVague) && !result.isDown;
+    return isExcused
+      ? { ...result, verdict: "inconclusive", remark: disturbance }
+      : { ...result, verdict: "failed" };
   }
 
-  const hasUncertainCauses = certain.length < causes.length;
-  const doubt = hasUncertainCauses ? disturbance : findDoubt(scenario, run, causes);
-  if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
+  const doubt = findDoubt(scenario, run, causes);
+  if (doubt) return { ...result, verdict: "inconclusive", remark: doubt };
 
   // Only a DNS outage gets here without an effect. `findDoubt` reports all other such faults.
   const hadNoEffect = !run.impacts.some(({ tookEffect }) => tookEffect);
   const remark = hadNoEffect ? "no pod looked up a name meanwhile" : undefined;
-  return { ...result, causes, verdict: "passed", remark };
+  return { ...result, verdict: "passed", remark };
 }

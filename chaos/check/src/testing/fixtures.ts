@@ -7,6 +7,7 @@ import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 import type { ScenarioType } from "../model/scenario.ts";
 
 export const BEFORE_MS = -10_000;
+export const BASELINE = { perSecond: 40, requests: 200, failures: [], medianMs: 5 };
 
 interface WorkloadOptions extends Partial<ObservedWorkload> {
   container?: Partial<Container>;
@@ -113,6 +114,9 @@ export function createEvidence(
     blocked: [],
     hasRecovered: true,
     requestTimeoutMs: 5000,
+    requests: 1600,
+    failures: [],
+    baseline: BASELINE,
     ...fields,
   };
 }

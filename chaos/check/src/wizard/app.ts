@@ -10,6 +10,7 @@ import {
 import type { ApiClient } from "@flotilla/client";
 import type { FaultName } from "@flotilla/faults";
 import { readWorkloads } from "../copies/workloads.ts";
+import { isBuiltIn } from "../model/application.ts";
 import { requestService } from "../plan/entry-points.ts";
 import { describeAction, describeSubject, podFault } from "./compose.ts";
 import { type Inventory, readInventory } from "./inventory.ts";
@@ -71,7 +72,8 @@ function findHttpPort(found: Stored<Service>): App["http"] {
  * the same name, it means the Service.
  */
 export async function findApps(api: ApiClient, namespace: string): Promise<Record<string, App>> {
-  const workloads = await readWorkloads(api, { namespaces: new Map([[namespace, namespace]]) });
+  const placement = { namespaces: new Map([[namespace, namespace]]) };
+  const workloads = (await readWorkloads(api, placement, [])).filter(isBuiltIn);
   const inventory = await readInventory(api, namespace);
   const services: App[] = [];
   for (const service of inventory.services) {

@@ -46,12 +46,23 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
   "two-primaries": "two primaries",
 };
 
+/** Lanes that a caller adds below those of the faults. */
+export interface TimelineGroup {
+  title: string;
+  legend: string;
+  lanes: Lane[];
+}
+
 /**
  * Draws the timeline of a run.
  * @param untilMs where the axis ends, on the monotonic clock. While a run lasts, that is in the
  *   future
  */
-export function timeline(run: RunProgress, untilMs = run.observations.endMs): string {
+export function timeline(
+  run: RunProgress,
+  untilMs = run.observations.endMs,
+  drawGroups: (axis: TimeAxis) => TimelineGroup[] = () => [],
+): string {
   const { series, injectedMs, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
   const endMs = run.observations.endMs - injectedMs;
 
@@ -76,6 +87,9 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
       ...run.roles.map((role) => roleLane(axis, role, relative)),
       ...(numbered.length > 0 ? [eventLane(axis, numbered)] : []),
     ]),
+    ...drawGroups(axis).map(({ title, legend, lanes }) =>
+      group(`${e(title)} <small>${e(legend)}</small>`, lanes),
+    ),
     ...series
       .filter(({ kind }) => kind !== "probe")
       .map((each) => {

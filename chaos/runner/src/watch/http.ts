@@ -114,6 +114,8 @@ export async function prepareCall(
 interface HttpResult {
   status: number;
   text: string;
+  /** Where a redirect leads. */
+  location?: string;
 }
 
 async function send(
@@ -139,7 +141,9 @@ async function send(
     if (bytes < (call.maxBodyBytes ?? MAX_BODY_BYTES)) chunks.push(chunk);
     bytes += chunk.length;
   }
-  return { status: response.status, text: Buffer.concat(chunks).toString("utf8") };
+  const { location } = response.headers;
+  const text = Buffer.concat(chunks).toString("utf8");
+  return { status: response.status, text, ...(typeof location === "string" && { location }) };
 }
 
 /** Returns a function that sends a request on a new connection, as the kubelet's probes do. */

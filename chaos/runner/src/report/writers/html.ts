@@ -24,7 +24,7 @@ interface HtmlReport {
   verdict: Verdict;
   /** The result in one sentence, for the page's title. */
   headline: string;
-  /** How many runs agree with the verdict. */
+  /** A qualification of the verdict, such as how many runs agree with it. */
   tally?: string;
   /** The HTML between the verdict and the sections. */
   header: string;

@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Behavior, Request } from "../model/application.ts";
+import { listScenarios, selectScenarios } from "../plan/scenarios.ts";
+import { BASELINE, createWorkload } from "../testing/fixtures.ts";
+import { type CoverageInput, listGaps, markPartial } from "./coverage.ts";
+import { decideVerdict } from "./result.ts";
+
+const REQUEST: Request = {
+  route: { kind: "Service" },
+  backend: { namespace: "shop", name: "web", port: 80 },
+  path: "/",
+};
+
+/** Lets the wanted scenarios pass, and returns the verdict and the gaps that aren't accepted. */
+function pass(
+  wanted: string[],
+  fields: Partial<Behavior & CoverageInput> = {},
+  accepted: string[] = [],
+) {
+  const input = {
+    workloads: [createWorkload("web")],
+    upgradeHooks: [],
+    requests: [REQUEST],
+    calls: [],
+    reached: ["web"],
+    startupMs: 0,
+    baseline: BASELINE,
+    webSockets: [],
+    idlePorts: [],
+    ...fields,
+  };
+  const results = selectScenarios(listScenarios(input.workloads, input), wanted).map(
+    (scenario) => ({
+      scenario,
+      verdict: "passed" as const,
+      requests: 100,
+      failedRequests: 0,
+      causes: [],
+      wasAlone: true,
+      durationMs: 0,
+    }),
+  );
+  const accept = accepted.map((workload) => ({
+    cause: "not-checked" as const,
+    workload,
+    reason: "known",
+  }));
+  const gaps = listGaps({ ...input, behavior: input, results }, { accept });
+  const open = gaps.filter((gap) => !gap.accepted).map(({ workload }) => workload ?? "all");
+  return [decideVerdict(markPartial(results, gaps), []), ...open].join(" ");
+}
+
+test("a workload that no request depends on leaves a gap, and its own scenarios show nothing", () => {
+  const workloads = [createWorkload("web"), createWorkload("worker", { services: [] })];
+  assert.equal(pass([]), "passed");
+  assert.equal(pass([], { workloads }), "passed worker");
+  assert.equal(pass(["rollout-worker"], { workloads }), "inconclusive worker");
+  assert.equal(pass(["rollout-worker"], { workloads }, ["worker"]), "passed");
+});
+
+test("a connection to a workload doesn't show that requests depend on it", () => {
+  const workloads = [createWorkload("web"), createWorkload("cache")];
+  const fields = { workloads, calls: [{ from: "web", to: "cache" }], reached: ["web", "cache"] };
+  assert.equal(pass([], fields), "passed cache");
+});
+
+test("a login page, a WebSocket or an upgrade hook is no reason for a pass", () => {
+  assert.equal(
+    pass([], { requests: [{ ...REQUEST, shallow: "a login page" }] }),
+    "inconclusive web",
+  );
+  assert.equal(
+    pass(["rollout"], { webSockets: [{ workload: "web", path: "/" }] }),
+    "inconclusive web",
+  );
+  assert.equal(pass(["rollout"], { upgradeHooks: ["Job migrate"] }), "inconclusive all");
+  assert.equal(pass([], { upgradeHooks: ["Job migrate"] }), "passed all");
+});
+
+test("the pods of an operator get no rollout, and the report says so", () => {
+  assert.equal(pass([], { workloads: [createWorkload("web", { kind: "Cluster" })] }), "passed web");
+});

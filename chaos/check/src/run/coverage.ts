@@ -1,0 +1,147 @@
+// Finds what a check couldn't have noticed. Pure.
+import { findRolloutProblem } from "@flotilla/chaos-runner";
+import type { CheckConfig } from "../input/config.ts";
+import {
+  type Behavior,
+  describeRequest,
+  findBackends,
+  isBuiltIn,
+  isStandIn,
+  type Workload,
+} from "../model/application.ts";
+import type { Scenario } from "../model/scenario.ts";
+import type { ScenarioResult } from "./result.ts";
+
+/** Something that wasn't checked. */
+export interface Gap {
+  /** The ID of the workload, if the gap concerns only one. */
+  workload?: string;
+  /** What wasn't checked and why, and what would check it, in sentences. */
+  text: string;
+  /** Returns whether a pass of a scenario says little because of this gap. */
+  weakens?: (scenario: Scenario) => boolean;
+  /** Why the user accepts this gap. */
+  accepted?: string | undefined;
+}
+
+export interface CoverageInput {
+  workloads: readonly Workload[];
+  behavior: Behavior;
+  /** The objects that only an upgrade runs. */
+  upgradeHooks: readonly string[];
+  results: readonly ScenarioResult[];
+}
+
+const ofWorkload = (id: string, text: string): Gap => ({
+  workload: id,
+  text,
+  weakens: ({ target }) => target === id,
+});
+
+function listShallowRequests({ workloads, behavior: { requests } }: CoverageInput): Gap[] {
+  const deep = requests.filter(({ shallow }) => !shallow);
+  const covered = deep.flatMap(({ backend }) => findBackends(workloads, backend));
+
+  const gaps: Gap[] = [];
+  for (const request of requests.filter(({ shallow }) => shallow)) {
+    const workload = findBackends(workloads, request.backend).find(
+      (each) => !covered.includes(each),
+    );
+    if (!workload) continue;
+    covered.push(workload);
+    const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a header that logs it in.`;
+    gaps.push({
+      ...ofWorkload(workload.id, text),
+      ...(deep.length === 0 && { weakens: () => true }),
+    });
+  }
+  return gaps;
+}
+
+function listUnreached({ workloads, behavior, results }: CoverageInput): Gap[] {
+  const { reached, requests } = behavior;
+  const isEntry = (workload: Workload) =>
+    requests.some(({ backend }) => findBackends([workload], backend).length > 0);
+  const wasDispensable = ({ id }: Workload) =>
+    results.some(
+      ({ scenario, verdict, failedRequests }) =>
+        scenario.type === "dependency-down" &&
+        scenario.target === id &&
+        verdict === "passed" &&
+        failedRequests === 0,
+    );
+
+  const gaps: Gap[] = [];
+  for (const workload of workloads.filter((each) => !isStandIn(each))) {
+    const { id, services } = workload;
+    if (!reached.includes(id)) {
+      const remedy =
+        services.length > 0
+          ? "Give an HTTP request that needs it with --request, or write an experiment with a client for its protocol."
+          : "Only its start and its exit were watched. To find lost work, write an experiment with a workload.";
+      gaps.push(ofWorkload(id, `${id}: no request depended on it. ${remedy}`));
+    } else if (!isEntry(workload) && wasDispensable(workload)) {
+      const text = `${id}: every request succeeded while it was down. If some need it, give one with --request.`;
+      gaps.push(ofWorkload(id, text));
+    }
+  }
+  return gaps;
+}
+
+function listRollouts({ workloads, upgradeHooks }: CoverageInput): Gap[] {
+  const gaps: Gap[] = [];
+  for (const workload of workloads) {
+    const { id, kind, object } = workload;
+    const reason = isBuiltIn(workload)
+      ? findRolloutProblem(object)
+      : `its pods belong to a ${kind}`;
+    if (reason) gaps.push({ workload: id, text: `Rollouts of ${id}, because ${reason}.` });
+  }
+
+  if (upgradeHooks.length > 0) {
+    gaps.push({
+      text: `Upgrades: they run the ${upgradeHooks.join(" and the ")} next to the old version's pods, but the rollouts only restarted one version.`,
+      weakens: ({ type }) => type === "rollout",
+    });
+  }
+  return gaps;
+}
+
+function listIdleTraffic({ behavior: { webSockets, idlePorts } }: CoverageInput): Gap[] {
+  return [
+    ...webSockets.map(({ workload, path }) =>
+      ofWorkload(
+        workload,
+        `The WebSockets that ${workload} accepts on ${path}: none was open during a scenario.`,
+      ),
+    ),
+    ...idlePorts.map(({ workload, port }) => ({
+      workload,
+      text: `The port ${port} of ${workload}: nothing connected to it. If it serves HTTP, give a request with --request.`,
+    })),
+  ];
+}
+
+export function listGaps(input: CoverageInput, { accept }: Pick<CheckConfig, "accept">): Gap[] {
+  const gaps = [listShallowRequests, listUnreached, listIdleTraffic, listRollouts].flatMap((list) =>
+    list(input),
+  );
+  return gaps.map((gap) => {
+    const acceptance = accept.find(
+      ({ cause, workload = gap.workload }) => cause === "not-checked" && workload === gap.workload,
+    );
+    return { ...gap, accepted: acceptance?.reason };
+  });
+}
+
+/** Marks the passes that say little, because of a gap that the user hasn't accepted. */
+export const markPartial = (
+  results: readonly ScenarioResult[],
+  gaps: readonly Gap[],
+): ScenarioResult[] =>
+  results.map((result) => {
+    const isWeakened = gaps.some(
+      ({ accepted, weakens }) => !accepted && weakens?.(result.scenario),
+    );
+    return result.verdict === "passed" && isWeakened ? { ...result, isPartial: true } : result;
+  });
