@@ -33,7 +33,8 @@ import {
 } from "./run/result.ts";
 import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
 
-export interface CheckInput extends Pick<Adaptation, "objects" | "substitutions" | "upgradeHooks"> {
+export interface CheckInput
+  extends Pick<Adaptation, "objects" | "substitutions" | "upgradeHooks" | "skippedWorkloads"> {
   /** The application's name, a DNS label. */
   name: string;
   /** The commit of the manifests, if they are in a Git repository. */
@@ -125,6 +126,7 @@ class Check {
   /** The IDs of the findings that have been printed. */
   private readonly announced = new Set<string>();
   private facts: Fact[] = [];
+  private readonly skippedRequests: string[] = [];
   private images: string[] = [];
   private maxLanes = 1;
   /** The most recent `Lanes`. Their main copy must be removed before the next ones start. */
@@ -256,8 +258,17 @@ class Check {
   }
 
   async buildReport({ workloads }: Copy, behavior: Behavior): Promise<Report> {
-    const { name, commit, config, substitutions, upgradeHooks } = this.input;
-    const gaps = listGaps({ workloads, behavior, upgradeHooks, results: this.results }, config);
+    const { name, commit, config, substitutions } = this.input;
+    const gaps = listGaps(
+      {
+        ...this.input,
+        skippedRequests: this.skippedRequests,
+        workloads,
+        behavior,
+        results: this.results,
+      },
+      config,
+    );
     const results = markPartial(this.results, gaps);
 
     const { clock, control, signal } = this.deps;
@@ -371,7 +382,13 @@ class Check {
 
   private get learnDeps(): LearnDeps {
     const requestTimeoutMs = durationToMs(this.input.config.limits.timeout);
-    return { ...this.deps, recorder: this.recorder, requestTimeoutMs, note: this.note };
+    return {
+      ...this.deps,
+      recorder: this.recorder,
+      requestTimeoutMs,
+      note: this.note,
+      skip: (text) => this.skippedRequests.push(text),
+    };
   }
 
   private listWorkers(): string[] {

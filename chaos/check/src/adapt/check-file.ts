@@ -17,15 +17,16 @@ const TYPE_NAMES: [pattern: RegExp, type: ServerType][] = [
   [/postgres|postgis|(^|[-_.])pg/i, "postgres"],
 ];
 const DATABASE_NAME = /(^|[-_.])(db|database|datasource|rds|sql)([-_.]|$)/i;
-/** Matches the scheme, user, password, host and database of a URL. */
+/** Matches the scheme, user, host and database of a URL. */
 const SERVER_URL =
-  /\b(postgres\w*|mysql\w*|mariadb|redis)(?:\+\w+)?:\/\/(?:([^:@/\s]*)(?::([^@/\s]*))?@)?([-.\w]+)(?::\d+)?(?:\/([-\w]+))?/g;
+  /\b(postgres\w*|mysql\w*|mariadb|redis)(?:\+\w+)?:\/\/(?:([^:@/\s]*)(?::[^@/\s]*)?@)?([-.\w]+)(?::\d+)?(?:\/([-\w]+))?/g;
 
 const COMMENTS = {
   variables: "The placeholders in the manifests. These values are made up.",
   images:
     "These images may need credentials. Keep those that you can pull, and replace the others with images that you have.",
-  standIns: "The application seems to use these databases, which aren't in its manifests.",
+  standIns:
+    "The application seems to use these databases, which aren't in its manifests. If it has a password for MySQL or Redis, replace that in `secrets`, or set it here.",
   secrets: "The Secrets and keys that aren't in the manifests. These values are made up.",
   configMaps: "The ConfigMaps and keys that aren't in the manifests. These values are made up.",
 };
@@ -79,12 +80,12 @@ class Databases {
     this.defaultType = usesMySql ? "mysql" : "postgres";
   }
 
-  /** Learns a host or a login from a setting whose value is in the manifests. */
+  /** Learns a host or a login from the manifests. It takes no password, since the file gets committed. */
   read([name, value]: Setting): void {
-    for (const [, scheme = "", user, password, host, database] of value.matchAll(SERVER_URL)) {
+    for (const [, scheme = "", user, host, database] of value.matchAll(SERVER_URL)) {
       const type = this.guessType(scheme);
       if (type && host && this.addHost(type, host)) {
-        this.addLogin(type, { user, password, database });
+        this.addLogin(type, { user, database });
       }
     }
 
@@ -92,7 +93,7 @@ class Databases {
     const type = this.guessType(field === "host" ? `${name} ${value}` : name);
     if (!type || !field || !/^[-.\w]+$/.test(value)) return;
     if (field === "host") this.addHost(type, value);
-    if (field === "user" || field === "password" || field === "database") {
+    if (field === "user" || field === "database") {
       this.addLogin(type, { [field]: value });
     }
   }

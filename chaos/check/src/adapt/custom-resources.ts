@@ -8,6 +8,9 @@ import { findBuiltIn, findDefinition } from "./kinds.ts";
 const REMOVED_GROUP =
   /^(apps|autoscaling|batch|extensions|policy|(admissionregistration|apiextensions|networking|storage)\.k8s\.io)\//;
 
+/** Kinds that name images, but run nothing that serves requests. */
+const BATCH_KIND = /Job|Workflow|Image|Build|Task|Pipeline|Template/;
+
 const REMOVED: Change = {
   action: "Skipped, because Kubernetes no longer serves their API versions",
   meaning: "A current cluster rejects them, and what they do isn't checked.",
@@ -40,6 +43,12 @@ export function skipCustomResources(draft: Draft): void {
       findDefinition(draft.prerequisites, object);
     if (isServed) continue;
     draft.remove(object);
+    if (
+      /"(containers|image|imageName)":/.test(JSON.stringify(object)) &&
+      !BATCH_KIND.test(object.kind ?? "")
+    ) {
+      draft.skippedWorkloads.push(describeObject(object));
+    }
     if (REMOVED_GROUP.test(object.apiVersion ?? "")) {
       draft.report(REMOVED, `${describeObject(object)} (${object.apiVersion})`);
     } else {

@@ -43,6 +43,8 @@ export class Draft {
   readonly substitutions: Substitution[] = [];
   /** The objects that only an upgrade runs, such as "Job migrate". */
   readonly upgradeHooks: string[] = [];
+  /** The skipped custom resources that would have run containers. */
+  readonly skippedWorkloads: string[] = [];
 
   constructor(prerequisites: readonly KubeObject[], config: CheckConfig, env: IssueEnv) {
     this.prerequisites = [...prerequisites];

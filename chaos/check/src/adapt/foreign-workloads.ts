@@ -22,18 +22,16 @@ const common = {
   template: z.record(z.string(), z.unknown()),
 };
 
-const ROLLOUT = z
-  .object({
-    ...common,
-    strategy: z.object({ canary: limits.nullish(), blueGreen: z.unknown().optional() }).nullish(),
-  })
-  .transform(({ strategy, ...spec }) => {
+const ROLLOUT_STRATEGY = z
+  .object({ canary: limits.nullish(), blueGreen: z.unknown().optional() })
+  .nullish()
+  .transform((strategy) => ({
     // A blue-green rollout starts all new pods before it stops an old one.
-    const rollingUpdate = strategy?.blueGreen
+    rollingUpdate: strategy?.blueGreen
       ? { maxSurge: "100%", maxUnavailable: 0 }
-      : (strategy?.canary ?? {});
-    return { ...spec, strategy: { rollingUpdate } };
-  });
+      : (strategy?.canary ?? {}),
+  }));
+const ROLLOUT = z.object({ ...common, strategy: ROLLOUT_STRATEGY });
 
 const DEPLOYMENT_CONFIG = z
   .object({
@@ -75,23 +73,28 @@ export function convertWorkload(
 }
 
 const REFERENCING_ROLLOUT = z.object({
-  spec: z.object({ replicas: z.int().nullish(), workloadRef: z.object({ name: z.string() }) }),
+  spec: z.object({
+    replicas: z.int().nullish(),
+    strategy: ROLLOUT_STRATEGY,
+    workloadRef: z.object({ name: z.string() }),
+  }),
 });
 
 /**
- * Gives a Deployment the replicas of the Rollout that only takes its template, and points the
+ * Gives a Deployment the replicas and the strategy of the Rollout that only takes its template, and points the
  * autoscalers of converted workloads to their Deployments.
  */
 export function linkConvertedWorkloads(draft: Draft): void {
   const renamed = new Map<string, string>();
   for (const rollout of draft.objects.filter(({ kind }) => kind === "Rollout")) {
     const { namespace, name } = rollout.metadata;
-    const { replicas, workloadRef } = REFERENCING_ROLLOUT.safeParse(rollout).data?.spec ?? {};
+    const { replicas, strategy, workloadRef } =
+      REFERENCING_ROLLOUT.safeParse(rollout).data?.spec ?? {};
     const deployment =
       workloadRef && draft.find<Deployment>("Deployment", namespace, workloadRef.name);
     if (!deployment?.spec || draft.hasController(rollout)) continue;
 
-    deployment.spec.replicas = replicas ?? 1;
+    Object.assign(deployment.spec, { replicas: replicas ?? 1, strategy });
     renamed.set(`${namespace}/${name}`, workloadRef?.name ?? "");
     draft.report(CONVERTED, describeObject(rollout));
     draft.remove(rollout);

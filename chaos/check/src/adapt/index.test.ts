@@ -212,12 +212,13 @@ describe("what is missing", () => {
     const env = [
       "{name: DB_HOST, value: shop.rds.amazonaws.com}",
       "{name: DB_USER, value: shop}",
-      "{name: CACHE, value: 'redis://cache:6379'}",
+      "{name: CACHE, value: 'redis://:hunter2@cache:6379'}",
       "{name: OWN, value: 'mysql://web/'}",
       fromSecret("POSTGRES_URL"),
     ];
     const documents = [deployment({ container: `env: [${env.slice(2)}]` }), SERVICE];
     const text = writeCheckFile(run(documents));
+    assert.doesNotMatch(text, /hunter2/);
     assert.deepEqual(
       parse(text).standIns.map(({ type }: { type: string }) => type),
       ["redis", "postgres"],
@@ -254,33 +255,41 @@ describe("nodes and volumes", () => {
     assert.equal(count(deployment({ spec: "replicas: 4" })), 3);
   });
 
-  test("fewer replicas leave a budget as many evictions as before", () => {
-    const budget = object(
-      "policy/v1 PodDisruptionBudget",
-      "web",
-      "spec: {minAvailable: 9, selector: {}}",
-    );
-    const { get } = run([deployment({ spec: "replicas: 10" }), budget]);
-    assert.deepEqual(
-      [get("Deployment").spec.replicas, get("PodDisruptionBudget").spec.minAvailable],
-      [4, 3],
-    );
+  test("with fewer replicas, a budget still allows none, some or all of them to be evicted", () => {
+    const countEvictions = (limit: string) => {
+      const budget = object(
+        "policy/v1 PodDisruptionBudget",
+        "web",
+        `spec: {${limit}, selector: {}}`,
+      );
+      return run([deployment({ spec: "replicas: 10" }), budget]).get("PodDisruptionBudget").spec
+        .maxUnavailable;
+    };
+    const limits = [
+      "minAvailable: 10",
+      "minAvailable: 80%",
+      "maxUnavailable: 5",
+      "maxUnavailable: 100%",
+    ];
+    assert.deepEqual(limits.map(countEvictions), [0, 2, 3, 4]);
   });
 
   test("a ReadWriteOnce claim gets a cloud's disk, and a shared one a directory", () => {
-    const withClaim = (mode: string) =>
+    const withClaim = (mode: string, storageClass = "gp3") =>
       run([
         deployment({ pod: "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]" }),
         object(
           "v1 PersistentVolumeClaim",
           "data",
-          `spec: {storageClassName: gp3, accessModes: [${mode}]}`,
+          `spec: {storageClassName: ${storageClass}, accessModes: [${mode}]}`,
         ),
       ]);
 
     const { get, cluster } = withClaim("ReadWriteOnce");
     assert.equal(get("PersistentVolumeClaim", "data").spec.storageClassName, "cloud-disk");
     assert.deepEqual(cluster.cloudZones, ["zone-a"]);
+    const local = withClaim("ReadWriteOnce", "local-path");
+    assert.equal(local.get("PersistentVolumeClaim", "data").spec.storageClassName, "standard");
     assert.deepEqual(withClaim("ReadWriteMany").pod.volumes, [{ name: "data", emptyDir: {} }]);
   });
 });

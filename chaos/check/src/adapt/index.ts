@@ -40,7 +40,13 @@ const STEPS: readonly ((draft: Draft) => void)[] = [
 
 export type Adaptation = Pick<
   Draft,
-  "objects" | "prerequisites" | "cluster" | "missing" | "substitutions" | "upgradeHooks"
+  | "objects"
+  | "prerequisites"
+  | "cluster"
+  | "missing"
+  | "substitutions"
+  | "upgradeHooks"
+  | "skippedWorkloads"
 >;
 
 export interface AdaptationInput {
@@ -57,8 +63,7 @@ export function adapt(input: AdaptationInput, env: IssueEnv): Adaptation {
   const draft = new Draft(input.prerequisites, input.config, env);
   normalize(input.manifests, input.namespace, draft);
   for (const step of STEPS) step(draft);
-  const { objects, prerequisites, cluster, missing, substitutions, upgradeHooks } = draft;
-  return { objects, prerequisites, cluster, missing, substitutions, upgradeHooks };
+  return draft;
 }
 
 export const describeSubstitution = ({ action, subjects, meaning }: Substitution): string =>

@@ -7,6 +7,7 @@ import {
   quantityMilliValue,
   quantityValue,
 } from "@flotilla/api";
+import { getOrInsert } from "@flotilla/base";
 import { describeObject } from "../copies/relocate.ts";
 import { MAX_WORKERS } from "../input/config.ts";
 import type { Change, Draft, Template } from "./draft.ts";
@@ -33,8 +34,8 @@ const RELAXED: Change = {
   meaning: "The pods may run on any worker.",
 };
 const PINNED: Change = {
-  action: "Pinned to worker1 in place of a node of production",
-  meaning: "All of these pods fail together with that node.",
+  action: "Pinned to workers in place of production's nodes",
+  meaning: "With more than three such nodes, some share a worker.",
 };
 const SPREAD: Change = {
   action: "Left the control plane node out of the spread constraints of",
@@ -61,10 +62,17 @@ class Labels {
   /** The labels of all workers. Undefined means that none may have it. */
   readonly common = new Map<string, string | undefined>();
   zones: string[] | undefined;
+  private readonly workers = new Map<string, string>();
+
+  /** Returns the worker that stands for a node of production. */
+  findWorker(node: string): string {
+    if (/^worker[123]$/.test(node)) return node;
+    return getOrInsert(this.workers, node, () => `worker${(this.workers.size % MIN_WORKERS) + 1}`);
+  }
 
   /** Promises what a requirement needs, and returns false if that contradicts an earlier one. */
   satisfy({ key, operator, values = [] }: Requirement): boolean {
-    if (key === HOSTNAME) return operator !== "In";
+    if (key === HOSTNAME) return true;
     if (FIXED_LABEL.test(key)) return false;
     if (ZONE_LABEL.test(key)) {
       if (operator !== "In") return true;
@@ -102,15 +110,17 @@ function placePods({ owner, spec }: Template, labels: Labels, draft: Draft): voi
     return false;
   };
 
-  if (spec.nodeName) {
-    // The pods stay together, as they are in production.
-    spec.nodeName = "worker1";
-    draft.report(PINNED, describeObject(owner));
-  }
+  // Pods that are together in production stay together.
+  const pin = (node: string) => {
+    const worker = labels.findWorker(node);
+    if (worker !== node) draft.report(PINNED, `${describeObject(owner)} (${worker} for ${node})`);
+    return worker;
+  };
+
+  spec.nodeName &&= pin(spec.nodeName);
   for (const [key, value] of Object.entries(spec.nodeSelector ?? {})) {
     if (key === HOSTNAME && spec.nodeSelector) {
-      spec.nodeSelector[key] = /^worker[123]$/.test(value) ? value : "worker1";
-      if (spec.nodeSelector[key] !== value) draft.report(PINNED, describeObject(owner));
+      spec.nodeSelector[key] = pin(value);
     } else if (!keeps({ key, operator: "In", values: [value] })) {
       delete spec.nodeSelector?.[key];
     }
@@ -120,9 +130,13 @@ function placePods({ owner, spec }: Template, labels: Labels, draft: Draft): voi
   const [term] =
     nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (!nodeAffinity || !term) return;
-  delete term.matchFields;
+  for (const requirement of [...(term.matchFields ?? []), ...(term.matchExpressions ?? [])]) {
+    const namesNodes =
+      [HOSTNAME, "metadata.name"].includes(requirement.key) && requirement.operator === "In";
+    if (namesNodes) requirement.values &&= requirement.values.map(pin);
+  }
   term.matchExpressions = term.matchExpressions?.filter(keeps);
-  if (!term.matchExpressions?.length) {
+  if (!term.matchExpressions?.length && !term.matchFields?.length) {
     delete nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
   }
 }

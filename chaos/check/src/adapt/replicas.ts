@@ -2,6 +2,7 @@
 import {
   type Deployment,
   type HorizontalPodAutoscaler,
+  type KubeObject,
   matchesLabelSelector,
   type PodDisruptionBudget,
 } from "@flotilla/api";
@@ -16,7 +17,7 @@ const MAX_REPLICAS = 4;
 const REDUCED: Change = {
   action: `Ran at most ${MAX_REPLICAS} replicas of`,
   meaning:
-    "Each pod gets a larger share of the requests. Budgets allow as many evictions as before.",
+    "Each pod gets a larger share of the requests. A budget still allows none, some or all to be evicted. Whether all replicas fit into a quota isn't checked.",
 };
 
 const STARTED: Change = {
@@ -52,49 +53,70 @@ export function startScaledDown(draft: Draft): void {
   }
 }
 
+/** Returns a number of pods that is none, some or all of `replicas`, as `count` is of `wanted`. */
+const scaleCount = (count: number, wanted: number, replicas: number): number =>
+  count >= wanted ? replicas : Math.max(0, Math.min(count, replicas - 1));
+
+function scaleBudget(
+  spec: NonNullable<PodDisruptionBudget["spec"]>,
+  wanted: number,
+  replicas: number,
+): void {
+  // The disruption controller rounds percentages up.
+  const toCount = (value: number | string) =>
+    typeof value === "number" ? value : Math.ceil((Number.parseFloat(value) * wanted) / 100);
+  const allowed =
+    spec.maxUnavailable === undefined
+      ? wanted - toCount(spec.minAvailable ?? 0)
+      : toCount(spec.maxUnavailable);
+  delete spec.minAvailable;
+  spec.maxUnavailable = scaleCount(allowed, wanted, replicas);
+}
+
+function limitDeployment(deployment: Deployment, draft: Draft): void {
+  const { metadata, spec } = deployment;
+  const listOwn = <T extends KubeObject>(kind: string) =>
+    draft.list<T>(kind).filter((each) => each.metadata.namespace === metadata.namespace);
+  const autoscaler = listOwn<HorizontalPodAutoscaler>("HorizontalPodAutoscaler")
+    .map((each) => each.spec)
+    .find(
+      (each) =>
+        each?.scaleTargetRef?.kind === "Deployment" && each.scaleTargetRef.name === metadata.name,
+    );
+
+  // An autoscaler would change the number of replicas a moment after the copy has started.
+  const written = spec.replicas ?? 1;
+  const { minReplicas = 1, maxReplicas = written } = (written > 0 && autoscaler) || {
+    minReplicas: 0,
+  };
+  const wanted = Math.min(maxReplicas, Math.max(written, minReplicas));
+  const replicas = Math.min(wanted, MAX_REPLICAS);
+  if (replicas !== written) spec.replicas = replicas;
+  if (maxReplicas <= MAX_REPLICAS) return;
+
+  draft.report(
+    REDUCED,
+    `${describeObject(deployment)} (${autoscaler ? `up to ${maxReplicas}` : wanted})`,
+  );
+  if (autoscaler) {
+    autoscaler.maxReplicas = MAX_REPLICAS;
+    autoscaler.minReplicas &&= Math.min(minReplicas, MAX_REPLICAS);
+  }
+  if (replicas === wanted) return;
+
+  for (const { spec: budget } of listOwn<PodDisruptionBudget>("PodDisruptionBudget")) {
+    if (budget && matchesLabelSelector(budget.selector, spec.template.metadata?.labels)) {
+      scaleBudget(budget, wanted, replicas);
+    }
+  }
+  const { rollingUpdate } = spec.strategy ?? {};
+  if (typeof rollingUpdate?.maxUnavailable === "number") {
+    rollingUpdate.maxUnavailable = scaleCount(rollingUpdate.maxUnavailable, wanted, replicas);
+  }
+}
+
 export function limitReplicas(draft: Draft): void {
   for (const deployment of draft.list<Deployment>("Deployment")) {
-    const { metadata, spec } = deployment;
-    if (!spec?.template) continue;
-    const inNamespace = (object: { metadata: { namespace?: string } }) =>
-      object.metadata.namespace === metadata.namespace;
-    const autoscaler = draft
-      .list<HorizontalPodAutoscaler>("HorizontalPodAutoscaler")
-      .filter(inNamespace)
-      .find(
-        ({ spec }) =>
-          spec?.scaleTargetRef?.kind === "Deployment" && spec.scaleTargetRef.name === metadata.name,
-      )?.spec;
-
-    // An autoscaler would change the number of replicas a moment after the copy has started.
-    const written = spec.replicas ?? 1;
-    const wanted =
-      autoscaler && written > 0
-        ? Math.min(autoscaler.maxReplicas, Math.max(written, autoscaler.minReplicas ?? 1))
-        : written;
-    const replicas = Math.min(wanted, MAX_REPLICAS);
-    if (replicas !== written) spec.replicas = replicas;
-    if (autoscaler) {
-      autoscaler.maxReplicas = Math.min(autoscaler.maxReplicas, MAX_REPLICAS);
-      autoscaler.minReplicas &&= Math.min(autoscaler.minReplicas, MAX_REPLICAS);
-    }
-    if (replicas === wanted) continue;
-
-    draft.report(REDUCED, `${describeObject(deployment)} (${wanted})`);
-    for (const { spec: budget } of draft
-      .list<PodDisruptionBudget>("PodDisruptionBudget")
-      .filter(inNamespace)) {
-      const applies = matchesLabelSelector(budget?.selector, spec.template.metadata?.labels);
-      if (applies && typeof budget?.minAvailable === "number") {
-        budget.minAvailable = Math.max(1, budget.minAvailable - (wanted - replicas));
-      }
-    }
-    const { rollingUpdate } = spec.strategy ?? {};
-    if (
-      typeof rollingUpdate?.maxUnavailable === "number" &&
-      rollingUpdate.maxUnavailable < wanted
-    ) {
-      rollingUpdate.maxUnavailable = Math.min(rollingUpdate.maxUnavailable, replicas - 1);
-    }
+    if (deployment.spec?.template) limitDeployment(deployment, draft);
   }
 }

@@ -26,7 +26,7 @@ interface Need {
   hosts?: string[] | undefined;
 }
 
-const BASE64 = /^[A-Za-z0-9+/\s]*={0,2}\s*$/;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 /** Marks a value between `dropUnreadableValues` and `provideValues`. */
 const UNREADABLE = "ENC[]";
 const TLS_KEYS = ["tls.crt", "tls.key", "ca.crt"];
@@ -66,7 +66,8 @@ export function dropUnreadableValues(object: KubeObject): void {
     const values = secret[field];
     for (const [key, value] of Object.entries(isObject(values) ? values : {})) {
       if (typeof value !== "string") continue;
-      const isBase64 = BASE64.test(value) && value.replace(/\s/g, "").length % 4 === 0;
+      const joined = value.replace(/[\r\n]/g, "");
+      const isBase64 = BASE64.test(joined) && joined.length % 4 === 0;
       if (!value.startsWith("ENC[") && (field === "stringData" || isBase64)) continue;
       delete values?.[key];
       secret.stringData = { ...secret.stringData, [key]: UNREADABLE };

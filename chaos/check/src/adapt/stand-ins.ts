@@ -176,7 +176,7 @@ function admitStandIns(namespace: string, draft: Draft): void {
 
 /**
  * Must run last, so that no other step adapts the stand-ins.
- * @throws Error if the manifests already use the name of one
+ * @throws Error if the manifests already use the name of one, or a password is missing
  */
 export function addStandIns(draft: Draft): void {
   const { standIns } = draft.config;
@@ -184,6 +184,9 @@ export function addStandIns(draft: Draft): void {
   if (standIns.length === 0 || !namespace) return;
 
   for (const standIn of standIns) {
+    if (standIn.type === "mysql" && standIn.user !== "root" && !standIn.password) {
+      throw new Error(`standIns: the user ${standIn.user} of ${standIn.name} needs a password`);
+    }
     const objects = createObjects(standIn, namespace);
     const taken = objects.find(({ kind = "", metadata }) =>
       draft.find(kind, namespace, metadata.name ?? ""),

@@ -1,10 +1,12 @@
 // Gives claims the disks of the simulated cloud, which attach to one node at a time as real ones do.
 // A local volume would hide that, by keeping all of its pods on one node.
-import type { PersistentVolumeClaim, StatefulSet, Volume } from "@flotilla/api";
+import type { PersistentVolume, PersistentVolumeClaim, StatefulSet, Volume } from "@flotilla/api";
 import { describeObject } from "../copies/relocate.ts";
+import { REPLACED_VOLUME_ANNOTATION } from "../model/application.ts";
 import { type Change, type Draft, replaceStrings, type Template } from "./draft.ts";
 
-export const DISK_CLASS = "cloud-disk";
+const DISK_CLASS = "cloud-disk";
+const LOCAL_CLASS = /local|hostpath|lvm/i;
 /** The types of volumes that work without anything outside of the cluster. */
 const PORTABLE_VOLUMES = [
   "name",
@@ -24,6 +26,11 @@ const ON_DISK: Change = {
   meaning:
     "Like a real cloud's, it attaches to one node at a time. It moves faster, so real outages last longer.",
 };
+const ON_NODE: Change = {
+  action: "Put on an empty local volume",
+  meaning:
+    "Its pods stay on one node. If production has a cloud's disk there, pods on other nodes can't start, which isn't checked.",
+};
 const UNSHARED: Change = {
   action: "Gave each pod an empty directory in place of the shared volumes",
   meaning: "Pods don't see each other's files there, and lose them when they are replaced.",
@@ -42,7 +49,33 @@ type ClaimSpec = NonNullable<PersistentVolumeClaim["spec"]>;
 const isShared = (spec: ClaimSpec | undefined): boolean =>
   spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
 
-function putOnDisk(spec: ClaimSpec, subject: string, draft: Draft): void {
+/** Returns whether production keeps a claim's pods on one node, so that its volume never moves. */
+function isLocal(spec: ClaimSpec, users: readonly Template[], draft: Draft): boolean {
+  const volume = draft.find<PersistentVolume>("PersistentVolume", undefined, spec.volumeName ?? "");
+  if (
+    LOCAL_CLASS.test(spec.storageClassName ?? "") ||
+    volume?.spec?.local ||
+    volume?.spec?.hostPath
+  ) {
+    return true;
+  }
+
+  // With a disk that attaches to one node, several pods would rarely all start. If a workload asks
+  // for that by the name of a class, it is a flaw to show.
+  const running = users.filter(({ owner }) => owner.kind !== "CronJob");
+  return (
+    running.length > 1 || (!spec.storageClassName && running.some(({ replicas }) => replicas > 1))
+  );
+}
+
+/** @param users the pod templates that name the claim, unless each pod has its own */
+function provideVolume(
+  spec: ClaimSpec,
+  subject: string,
+  draft: Draft,
+  users: readonly Template[] = [],
+): void {
+  const staysOnNode = isLocal(spec, users, draft);
   for (const field of [
     "volumeName",
     "selector",
@@ -54,16 +87,17 @@ function putOnDisk(spec: ClaimSpec, subject: string, draft: Draft): void {
   }
   // Each pod has its own claim from a template, whatever its access mode allows.
   if (isShared(spec)) spec.accessModes = ["ReadWriteOnce"];
-  spec.storageClassName = DISK_CLASS;
-  draft.report(ON_DISK, subject);
-  draft.cluster.cloudZones = [];
+
+  spec.storageClassName = staysOnNode ? "standard" : DISK_CLASS;
+  draft.report(staysOnNode ? ON_NODE : ON_DISK, subject);
+  if (!staysOnNode) draft.cluster.cloudZones = [];
 }
 
 function adaptVolume(volume: Volume, { owner, namespace }: Template, draft: Draft): Volume {
   const { name, persistentVolumeClaim, ephemeral } = volume;
   const subject = `${name} of ${describeObject(owner)}`;
   if (ephemeral?.volumeClaimTemplate?.spec) {
-    putOnDisk(ephemeral.volumeClaimTemplate.spec, subject, draft);
+    provideVolume(ephemeral.volumeClaimTemplate.spec, subject, draft);
   }
 
   const { hostPath } = volume;
@@ -81,6 +115,10 @@ function adaptVolume(volume: Volume, { owner, namespace }: Template, draft: Draf
   if (!isUnusable) return volume;
 
   draft.report(UNSHARED, subject);
+  owner.metadata.annotations = {
+    ...owner.metadata.annotations,
+    [REPLACED_VOLUME_ANNOTATION]: name,
+  };
   return { name, emptyDir: {} };
 }
 
@@ -92,7 +130,7 @@ export function adaptStorage(draft: Draft): void {
     for (const claim of own) {
       delete claim.metadata?.annotations?.["volume.beta.kubernetes.io/storage-class"];
       if (claim.spec) {
-        putOnDisk(claim.spec, `${claim.metadata?.name} of ${describeObject(owner)}`, draft);
+        provideVolume(claim.spec, `${claim.metadata?.name} of ${describeObject(owner)}`, draft);
       }
     }
     // A claim template takes precedence over a volume of the same name.
@@ -106,7 +144,16 @@ export function adaptStorage(draft: Draft): void {
     if (isShared(claim.spec)) {
       draft.remove(claim);
     } else if (claim.spec) {
-      putOnDisk(claim.spec, describeObject(claim), draft);
+      const users = draft
+        .listTemplates()
+        .filter(
+          ({ namespace, spec }) =>
+            namespace === claim.metadata.namespace &&
+            spec.volumes?.some(
+              (volume) => volume.persistentVolumeClaim?.claimName === claim.metadata.name,
+            ),
+        );
+      provideVolume(claim.spec, describeObject(claim), draft, users);
     }
   }
 

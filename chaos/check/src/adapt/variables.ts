@@ -1,5 +1,6 @@
 // Fills in the placeholders that a pipeline would replace, as envsubst and Flux do.
 import type { KubeObject } from "@flotilla/api";
+import { getOrInsert } from "@flotilla/base";
 import { type Change, type Draft, replaceStrings } from "./draft.ts";
 
 /** Matches $NAME, __NAME__, ${NAME}, ${NAME:-default} and ${NAME:=default}. */
@@ -22,39 +23,36 @@ const GUESSED: Change = {
   meaning: "Set the real ones in `variables`, at least for images and replicas.",
 };
 
+/** Returns whether nothing but a pipeline could be meant to replace the placeholders of a field. */
+function isForPipeline(text: string, path: readonly string[]): boolean {
+  if (path.at(-2) === "env" && path.at(-1) === "value") return /^\$\{[^{}]*\}$/.test(text);
+  // Names, images and numbers have no spaces, unlike the scripts in custom resources.
+  return !/\s/.test(text) && !path.some((field) => FREE_TEXT.includes(field));
+}
+
 /**
- * Replaces the placeholders that the check file defines, wherever they are. Others get a made-up
- * value if the API would reject them.
+ * Replaces the placeholders that the check file defines, wherever they are. Others get their default
+ * or a made-up value, except in scripts and configuration files.
  */
 export function fillVariables(objects: readonly KubeObject[], draft: Draft): void {
-  const values = new Map(Object.entries(draft.config.variables));
+  const given = new Map(Object.entries(draft.config.variables));
+  const guessed = new Map<string, string>();
 
   replaceStrings(objects, (text, path) => {
-    // Names, images and numbers have no spaces, unlike the scripts in custom resources.
-    if (/\s/.test(text) || path.some((field) => FREE_TEXT.includes(field))) return text;
-    for (const [, bare, braced, fallback] of text.matchAll(PLACEHOLDER)) {
-      const name = bare ?? braced ?? "";
-      if (values.has(name)) continue;
-      values.set(name, fallback ?? guessValue(name, path.at(-1) ?? ""));
-      if (fallback !== undefined) continue;
-      draft.missing.variables[name] = values.get(name) ?? "";
+    const field = path.at(-1) ?? "";
+    const isOurs = isForPipeline(text, path);
+    const filled = text.replace(PLACEHOLDER, (placeholder, bare, braced, fallback) => {
+      const name: string = bare ?? braced;
+      if (given.has(name) || !isOurs) return given.get(name) ?? placeholder;
+      if (fallback !== undefined) return fallback;
       draft.report(GUESSED, name);
-    }
-    return text;
+      return getOrInsert(guessed, name, () => guessValue(name, field));
+    });
+    return isOurs && filled !== text && /^\d+$/.test(filled) && INTEGER_FIELD.test(field)
+      ? Number(filled)
+      : filled;
   });
-
-  replaceStrings(objects, (text, path) => {
-    const filled = text.replace(
-      PLACEHOLDER,
-      (placeholder, bare, braced) => values.get(bare ?? braced) ?? placeholder,
-    );
-    const isInteger =
-      filled !== text &&
-      /^\d+$/.test(filled) &&
-      INTEGER_FIELD.test(path.at(-1) ?? "") &&
-      !path.some((field) => FREE_TEXT.includes(field));
-    return isInteger ? Number(filled) : filled;
-  });
+  draft.missing.variables = Object.fromEntries(guessed);
 }
 
 const guessValue = (name: string, field: string): string =>

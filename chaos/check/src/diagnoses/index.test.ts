@@ -205,7 +205,7 @@ test("a blocked rollout is explained by what its new pod waits for", () => {
 
 test("failures like those of the control run are no finding, unless they are more frequent", () => {
   const errors = (count: number, error = "HTTP 500") =>
-    Array.from({ length: count }, (_, i) => fail(i, 5, error));
+    Array.from({ length: count }, (_, i) => fail(1000 * i, 5, error));
   const evidence = rollOut(createPod("web-1"), { baseline: { ...BASELINE, failures: errors(4) } });
 
   assert.deepEqual(summarize(evidence, [...errors(40), ...errors(2, "HTTP 502")]), [
@@ -213,6 +213,8 @@ test("failures like those of the control run are no finding, unless they are mor
     "unknown 2",
   ]);
   assert.deepEqual(summarize(evidence, errors(200)), ["unknown 200"]);
+  const burst = every100Ms(0, 1900).map((atMs) => fail(atMs, 5, "HTTP 500"));
+  assert.deepEqual(summarize(evidence, burst), ["unknown 20"]);
 });
 
 describe("startup", () => {

@@ -41,8 +41,6 @@ import { unknown } from "./unknown.ts";
  * before its symptoms: the only replica of a workload also refuses connections while it terminates.
  */
 const DIAGNOSES = [
-  background,
-
   budgetBlocksDrain,
   unschedulable,
   quotaExceeded,
@@ -74,7 +72,6 @@ const DIAGNOSES = [
   idleConnectionClosed,
 
   staleConntrackEntry,
-  // Next to a flaw's failures of the same kind, it couldn't tell its own.
   background,
   unknown,
 ];

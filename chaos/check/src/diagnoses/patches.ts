@@ -1,7 +1,7 @@
 // The changes to manifests that diagnoses propose. kubectl and Kustomize both accept them.
 import type { Container, KubeObject } from "@flotilla/api";
 import { guessProtocol } from "@flotilla/chaos-experiment";
-import { listContainers, type Workload } from "../model/application.ts";
+import { listContainers, REPLACED_VOLUME_ANNOTATION, type Workload } from "../model/application.ts";
 import type { Hypothesis, Patch } from "./diagnosis.ts";
 
 /** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
@@ -100,6 +100,7 @@ export const REPLICA_CAVEAT =
 
 export const hasClaims = ({ kind, object }: Workload): boolean =>
   kind === "StatefulSet" ||
+  object.metadata.annotations?.[REPLACED_VOLUME_ANNOTATION] !== undefined ||
   (object.spec.template.spec?.volumes ?? []).some((volume) => volume.persistentVolumeClaim);
 
 /**
@@ -118,7 +119,7 @@ export function addReplica(workload: Workload): Patch[] {
   const patch = patchWorkload(workload, { replicas: 2 });
   if (!autoscaler) return [patch];
 
-  const limits = { minReplicas: 2, maxReplicas: Math.max(2, autoscaler.spec?.maxReplicas ?? 2) };
+  const limits = { minReplicas: 2, ...(autoscaler.spec?.maxReplicas === 1 && { maxReplicas: 2 }) };
   const ref = { name: autoscaler.metadata.name, namespace };
   return [
     patch,

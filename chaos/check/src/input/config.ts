@@ -132,7 +132,7 @@ export const CHECK_SCHEMA = z.strictObject({
     .describe("Servers that run in place of managed databases."),
   workers: z
     .int()
-    .min(2)
+    .min(3)
     .max(MAX_WORKERS)
     .optional()
     .describe(

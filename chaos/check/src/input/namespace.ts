@@ -85,7 +85,7 @@ export function toManifest(object: KubeObject): KubeObject {
     ...rest,
     metadata: {
       name,
-      namespace,
+      ...(namespace && { namespace }),
       labels: omitGenerated(labels),
       annotations: omitGenerated(annotations),
     },

@@ -21,6 +21,9 @@ import { formatCount, type Sample } from "@flotilla/chaos-runner";
 /** Marks the objects of a server that the check runs in place of a managed one. */
 export const STAND_IN_LABEL = "flotilla.dev/stand-in";
 
+/** Marks a workload that has lasting storage in production, but only an empty directory here. */
+export const REPLACED_VOLUME_ANNOTATION = "flotilla.dev/replaced-volume";
+
 /** What runs pods: a built-in controller's object, an operator's resource, or a pod on its own. */
 export interface Owner {
   kind: string;

@@ -13,6 +13,10 @@ import {
 
 const HEALTH_PATH = /^\/(.*\/)?(health|ready|readiness|live|liveness|ping|status)z?(\/|\?|$)/;
 
+/** Returns whether no user calls a Service or a port, judging by its name. */
+export const isForMonitoring = (name = ""): boolean =>
+  /(^|-)(metrics?|prometheus|monitoring|healthz?|stats|debug|pprof|jmx|exporter)(-|$)/.test(name);
+
 /** Requests that all reach the same Service. The first one that works is used. */
 export type EntryPoint = Request[];
 
@@ -93,8 +97,9 @@ const listServices = (workloads: readonly Workload[]): Service[] => [
 export function requestService({ metadata, spec }: Service, number?: number): Request | undefined {
   const { namespace = "", name = "" } = metadata;
   const { port } =
-    spec?.ports?.find((each) => (number ? each.port === number : guessProtocol(each) === "http")) ??
-    {};
+    spec?.ports?.find((each) =>
+      number ? each.port === number : guessProtocol(each) === "http" && !isForMonitoring(each.name),
+    ) ?? {};
   if (!port || spec?.clusterIP === "None") return undefined;
   return { route: { kind: "Service" }, backend: { namespace, name, port }, path: "/" };
 }
@@ -137,7 +142,10 @@ export function findEntryPoints(
   const exposed = [...routed, ...external];
   const areInternal = exposed.length === 0;
   const requests = areInternal
-    ? services.map((each) => requestService(each)).filter((request) => request !== undefined)
+    ? services
+        .filter(({ metadata }) => !isForMonitoring(metadata.name))
+        .map((each) => requestService(each))
+        .filter((request) => request !== undefined)
     : exposed;
 
   const groups = Map.groupBy(requests, (request) => `${getService(request)}${request.path}`);

@@ -20,7 +20,13 @@ import {
 import type { PodRecord } from "../model/records.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { calibrate, createLoad } from "./calibrate.ts";
-import { type EntryPoint, findEntryPoints, isHealthCheck, resolveRequest } from "./entry-points.ts";
+import {
+  type EntryPoint,
+  findEntryPoints,
+  isForMonitoring,
+  isHealthCheck,
+  resolveRequest,
+} from "./entry-points.ts";
 import { findWebSocket } from "./websockets.ts";
 
 /**
@@ -34,16 +40,15 @@ const NOT_FOUND = 404;
 const MAX_REDIRECTS = 3;
 const LOGIN_PATH = /\b(log[-_]?in|sign[-_]?in|sso|saml|oauth2?|auth|authorize)\b/i;
 const PASSWORD_FIELD = /<input[^>]{0,200}type=["']?password/i;
-/** Ports that no user calls, by their names. */
-const MONITORING_PORT = /metric|prometheus|monitor|health|status|stats|debug|pprof|jmx|exporter/;
 
 export interface LearnDeps {
   clock: Clock;
   requests: RequestDeps;
   recorder: Recorder;
   requestTimeoutMs: number;
-  /** Tells the user what the check doesn't show. */
   note: (text: string) => void;
+  /** Reports an entry point that gets no requests, with the reason. */
+  skip: (text: string) => void;
   signal: AbortSignal;
 }
 
@@ -147,13 +152,14 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
     const timeoutMs = problems.length > 0 ? 0 : RESPONSE_TIMEOUT_MS;
     try {
       const request = await tryRequest(candidate, placement, deps, timeoutMs);
-      return { request: await followRedirects(request, placement, deps), problems };
+      const isSamePath = request.path === entryPoint[0]?.path;
+      return { request: await followRedirects(request, placement, deps), problems, isSamePath };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       problems.push(error.message);
     }
   }
-  return { request: undefined, problems };
+  return { request: undefined, problems, isSamePath: false };
 }
 
 /** Makes the replicas load their code and open their connections. */
@@ -203,14 +209,16 @@ async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: Le
   const requests = isNonEmpty(outermost) ? outermost : working;
 
   const used = requests.map(describeRequest);
-  const problems = tried
-    .filter(({ request }) => !request || used.includes(describeRequest(request)))
-    .flatMap(({ problems }) => problems);
-  return { requests, problems, unused };
+  const failed = tried.filter(
+    ({ request, problems }) =>
+      problems.length > 0 && (!request || used.includes(describeRequest(request))),
+  );
+  return { requests, failed, unused };
 }
 
 async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: LearnDeps) {
-  const { requests, problems, unused } = await findRequests(objects, copy, deps);
+  const { requests, failed, unused } = await findRequests(objects, copy, deps);
+  const problems = failed.flatMap(({ problems }) => problems);
   if (requests.length === 0 && problems.length > 0) {
     const why = problems.map((problem) => `\n  ${problem}`).join("");
     throw new Error(
@@ -221,10 +229,19 @@ async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: L
   for (const route of unused) {
     deps.note(`Skipped ${describeObject(route)}, which has no backend in this application`);
   }
-  for (const problem of problems) deps.note(`Skipped a request that fails: ${problem}`);
+  for (const {
+    problems: [first],
+    isSamePath,
+  } of failed) {
+    if (isSamePath) {
+      deps.note(`Requests go to the Service directly, because of this: ${first}`);
+    } else {
+      deps.skip(`${first}, without any fault`);
+    }
+  }
   for (const request of requests.slice(MAX_REQUESTS)) {
-    deps.note(
-      `Skipped ${describeRequest(request)}, because there are more than ${MAX_REQUESTS} entry points`,
+    deps.skip(
+      `${describeRequest(request)}, because there are more than ${MAX_REQUESTS} entry points`,
     );
   }
   return requests.slice(0, MAX_REQUESTS);
@@ -297,7 +314,7 @@ function listIdlePorts(
       )) {
         const number =
           declared.find((each) => each.name === targetPort)?.containerPort ?? targetPort;
-        if (typeof number !== "number" || MONITORING_PORT.test(name)) continue;
+        if (typeof number !== "number" || isForMonitoring(name)) continue;
         if (protocol === "TCP" && used.has(number)) continue;
         const label = `${number}${protocol === "TCP" ? "" : `/${protocol}`}`;
         idle.set(label, name ? `${label} (${name})` : label);

@@ -15,7 +15,9 @@ import type { ScenarioResult } from "../run/result.ts";
 
 const MAX_PODS = 24;
 const MAX_ERRORS = 8;
-const ROW_HEIGHT = 20;
+/** The marks of a pod are above its bars. */
+const MARK_HEIGHT = 12;
+const BAR_HEIGHT = 19;
 
 /** A pod's life during a scenario. Times are in milliseconds since the fault. */
 export interface PodRow {
@@ -58,12 +60,18 @@ function toRow(pod: PodRecord, workload: ObservedWorkload, evidence: Evidence): 
     removedMs: last && relative(Math.max(last.startMs, sinceMs)),
     exits: pod.exits
       .filter(({ atMs }) => atMs >= startMs)
-      // The status rounds a time down to a second.
-      .map(({ container, exitCode, finishedMs, atMs }) => ({
-        container,
-        exitCode,
-        atMs: relative(Math.min(atMs, finishedMs + 500)),
-      })),
+      .map(({ container, exitCode, finishedMs, atMs: seenMs }) => {
+        // The status rounds a time down to a second.
+        const earliestMs =
+          sinceMs < Math.min(seenMs, finishedMs + 1000)
+            ? Math.max(sinceMs, finishedMs)
+            : finishedMs;
+        return {
+          container,
+          exitCode,
+          atMs: relative((earliestMs + Math.min(seenMs, finishedMs + 1000)) / 2),
+        };
+      }),
   };
 }
 
@@ -89,18 +97,24 @@ const TONES = {
 
 function drawPod(axis: TimeAxis, { name, phases, removedMs, exits }: PodRow): Lane {
   const mark = (atMs: number, symbol: string, title: string) =>
-    `<text class="strong" x="${axis.x(atMs)}" y="15" text-anchor="middle">${symbol}<title>${e(title)}</title></text>`;
+    `<text class="strong" x="${axis.x(atMs)}" y="${MARK_HEIGHT - 2}" text-anchor="middle">${symbol}<title>${e(title)}</title></text>`;
+  const bars = phases
+    .filter(({ toMs }) => toMs > axis.fromMs)
+    .map((phase) => labeledBar(axis, phase, TONES[phase.name], phase.name));
   const shapes = [
-    ...phases
-      .filter(({ toMs }) => toMs > axis.fromMs)
-      .map((phase) => labeledBar(axis, phase, TONES[phase.name], phase.name)),
+    `<svg y="${MARK_HEIGHT}" height="${BAR_HEIGHT}">${bars.join("")}</svg>`,
     removedMs === undefined ? "" : mark(removedMs, "▼", "its last new connection"),
     ...exits.map(({ container, exitCode, atMs }) =>
       mark(atMs, "✕", `${container} exited with ${exitCode}`),
     ),
   ];
   const value = exits.length > 0 ? `exit ${exits.map(({ exitCode }) => exitCode).join(", ")}` : "";
-  return { label: name, value, height: ROW_HEIGHT, shapes: shapes.join("") };
+  return {
+    label: name.replace(/-[a-z0-9]{8,10}(-\w{5})$/, "-…$1"),
+    value,
+    height: MARK_HEIGHT + BAR_HEIGHT,
+    shapes: shapes.join(""),
+  };
 }
 
 /** @param faultMs when the fault began, on the monotonic clock */
@@ -125,7 +139,7 @@ export function drawPodGroups(
     {
       title: "Pods",
       legend:
-        "▼ removal from the Service (the last new connection), ✕ a container's exit. SIGTERM is inferred from the hook's duration",
+        "▼ removal from the Service (the last new connection); ✕ a container's exit, to a second; orange: after SIGTERM, inferred from the hook",
       lanes: pods.map((pod) => drawPod(axis, pod)),
     },
     { title: "Failed requests", legend: "by kind of error", lanes: errors },

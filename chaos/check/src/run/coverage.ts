@@ -29,6 +29,10 @@ export interface CoverageInput {
   behavior: Behavior;
   /** The objects that only an upgrade runs. */
   upgradeHooks: readonly string[];
+  /** The custom resources that would have run containers. */
+  skippedWorkloads: readonly string[];
+  /** The entry points that got no requests, each with the reason. */
+  skippedRequests: readonly string[];
   results: readonly ScenarioResult[];
 }
 
@@ -122,10 +126,33 @@ function listIdleTraffic({ behavior: { webSockets, idlePorts } }: CoverageInput)
   ];
 }
 
+function listSkipped({
+  skippedWorkloads,
+  skippedRequests,
+  behavior: { baseline },
+}: CoverageInput): Gap[] {
+  const { failures, requests } = baseline;
+  return [
+    ...skippedWorkloads.map(
+      (name) => `The ${name}: it needs a controller that the manifests don't install.`,
+    ),
+    ...skippedRequests.map((text) => `${text}. Choose the requests with --request.`),
+    ...(failures.length > 0
+      ? [
+          `Rare failures: ${failures.length} of ${requests} requests fail without any fault, which hides others of their kind.`,
+        ]
+      : []),
+  ].map((text) => ({ text }));
+}
+
 export function listGaps(input: CoverageInput, { accept }: Pick<CheckConfig, "accept">): Gap[] {
-  const gaps = [listShallowRequests, listUnreached, listIdleTraffic, listRollouts].flatMap((list) =>
-    list(input),
-  );
+  const gaps = [
+    listShallowRequests,
+    listUnreached,
+    listIdleTraffic,
+    listRollouts,
+    listSkipped,
+  ].flatMap((list) => list(input));
   return gaps.map((gap) => {
     const acceptance = accept.find(
       ({ cause, workload = gap.workload }) => cause === "not-checked" && workload === gap.workload,

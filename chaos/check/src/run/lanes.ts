@@ -108,10 +108,12 @@ export class Lanes {
     if (result.wasAlone) return false;
     const alone = [...this.results.values()].filter(({ wasAlone }) => wasAlone);
     const confirmed = alone.flatMap(listFindingIds);
-    return (
-      result.verdict === "inconclusive" ||
-      listFindingIds(result).some((id) => !confirmed.includes(id))
-    );
+    // An accepted finding changes no verdict, whether or not it is confirmed.
+    const open = listFindingIds({
+      ...result,
+      causes: result.causes.filter(({ accepted }) => !accepted),
+    });
+    return result.verdict === "inconclusive" || open.some((id) => !confirmed.includes(id));
   }
 
   private async runOn(
@@ -135,6 +137,7 @@ export class Lanes {
         scenario,
         verdict: "inconclusive" as const,
         remark,
+        hasFailedToStart: true,
         requests: 0,
         failedRequests: 0,
         causes: [],

@@ -90,7 +90,7 @@ test("a patch with effects that no request exercises isn't proved", async () => 
 
 test("a patch takes the findings that it removes too, and may reveal the next", async () => {
   const causes = [
-    cause("no-prestop", { hypotheses: [scaleTo(3)] }),
+    cause("no-prestop", { hypotheses: [scaleTo(3)], failures: [fail(0), fail(1)] }),
     cause("requests-cut-off", { hypotheses: [scaleTo(9)] }),
   ];
   const hidden = cause("no-budget", { hypotheses: [scaleTo(4)] });
@@ -108,6 +108,8 @@ test("a patch isn't handed out if it breaks something, or the run has no verdict
   const reruns = [
     result(cause("unschedulable", { failures: [], isBlocking: true })),
     result(cause("unknown")),
+    result(cause("requests-cut-off")),
+    { ...result(), isDown: true },
     { ...result(), verdict: "inconclusive" as const },
   ];
   for (const rerun of reruns) {

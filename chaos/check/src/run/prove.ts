@@ -2,6 +2,7 @@
 import type { KubeObject } from "@flotilla/api";
 import { applyPatch, canApply } from "../copies/relocate.ts";
 import type { Hypothesis } from "../diagnoses/diagnosis.ts";
+import type { Cause } from "../diagnoses/index.ts";
 import type { Scenario } from "../model/scenario.ts";
 import {
   type Finding,
@@ -73,6 +74,19 @@ function judge(
 
   for (const result of affected) {
     const { name } = result.scenario;
+    if (result.hasFailedToStart) {
+      return { ...trial, outcome: "ineffective", problem: result.remark };
+    }
+    if (
+      result.isDown &&
+      !known.some((each) => each !== finding && each.result.isDown && each.scenarios.includes(name))
+    ) {
+      return {
+        ...trial,
+        outcome: "ineffective",
+        problem: `the application didn't recover from ${name}`,
+      };
+    }
     if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
       return {
         ...trial,
@@ -91,6 +105,21 @@ function judge(
       return isVague(cause) && cause.failures.length > tolerated;
     });
     if (harm) return { ...trial, outcome: "ineffective", problem: `in ${name}, ${harm.text}` };
+  }
+
+  // A patch with side effects is expected to reveal other flaws, as a second replica does.
+  const isNew = (cause: Cause) =>
+    after && !known.some(({ id }) => id === identifyCause(cause, after.scenario));
+  const others = listFlaws(after ?? { causes: [] })
+    .filter(isNew)
+    .flatMap(({ failures }) => failures);
+  const { length: before } = finding.cause.failures;
+  if (before > 0 && others.length >= before && !hypothesis.caveat) {
+    return {
+      ...trial,
+      outcome: "ineffective",
+      problem: `${others.length} requests failed in another way instead`,
+    };
   }
   return { ...trial, outcome: "helped" };
 }

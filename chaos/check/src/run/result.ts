@@ -21,6 +21,8 @@ export interface ScenarioResult {
   causes: JudgedCause[];
   /** Whether the application still didn't work when the time for its recovery was over. */
   isDown?: boolean;
+  /** Whether the scenario couldn't run, because its copy of the application didn't work. */
+  hasFailedToStart?: boolean;
   /** Whether it has passed, but says little because of something that wasn't checked. */
   isPartial?: boolean;
   pods?: PodRow[];
