@@ -89,7 +89,7 @@ function describeLoad({ requests, baseline }: Behavior, config: CheckConfig): Fa
   const { perSecond, failures, medianMs } = baseline;
   const limit =
     perSecond < config.perSecond
-      ? `, because the application has no room for ${config.perSecond} with half of its pods`
+      ? ` instead of ${config.perSecond}, because requests queued or failed at higher rates`
       : "";
   return [
     ["Requests", `${requests.map(describeRequest).join(", ")}; ${perSecond} per second${limit}`],

@@ -106,7 +106,7 @@ export async function runDry(
     const pods = formatCount(copies.listPods(copy.placement).length, "pod");
     return {
       plan: describePlan(copy, input),
-      summary: `${pods} started without their images. Nothing was checked.`,
+      summary: `${pods} started, without the application's images. Nothing was checked.`,
     };
   } catch (error) {
     if (!(error instanceof NotReadyError)) throw error;

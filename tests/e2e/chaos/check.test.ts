@@ -181,10 +181,19 @@ describe("flotilla check", () => {
   test("production's manifests are adapted, and their volume blocks a rollout", async () => {
     const manifests = await cluster.kubectl("kustomize", REPAIRED);
     const objects = parseAllDocuments(manifests).map((each) => each.toJS());
-    const { spec } = objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === "web");
+    const { spec } = objects.find(
+      ({ kind, metadata }) => kind === "Deployment" && metadata.name === "web",
+    );
     const pod = spec.template.spec;
-    Object.assign(pod, { nodeSelector: { pool: "apps" }, priorityClassName: "high", serviceAccountName: "web" });
-    Object.assign(pod.containers[0], { envFrom: [{ secretRef: { name: "env" } }], resources: { requests: { cpu: "30" } } });
+    Object.assign(pod, {
+      nodeSelector: { pool: "apps" },
+      priorityClassName: "high",
+      serviceAccountName: "web",
+    });
+    Object.assign(pod.containers[0], {
+      envFrom: [{ secretRef: { name: "env" } }],
+      resources: { requests: { cpu: "30" } },
+    });
     spec.replicas = 1;
     delete pod.topologySpreadConstraints;
     pod.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data" } });
@@ -194,10 +203,21 @@ describe("flotilla check", () => {
     writeFileSync(file, [...objects.map((each) => stringify(each)), PRODUCTION].join("\n---\n"));
     const config = `--config=${join(cluster.home, "check.yaml")}`;
     await cluster.flotilla(["check", file, config, "--init"]);
-    assert.match((await cluster.tryFlotilla(["check", file, config, "--init"])).stderr, /already exists/);
-    assert.match(await cluster.flotilla(["check", file, config, "--dry-run"], { timeoutMs: TIMEOUT_MS }), /3 pods started/);
+    assert.match(
+      (await cluster.tryFlotilla(["check", file, config, "--init"])).stderr,
+      /already exists/,
+    );
+    assert.match(
+      await cluster.flotilla(["check", file, config, "--dry-run"], { timeoutMs: TIMEOUT_MS }),
+      /3 pods started/,
+    );
 
-    const { ids, report, stderr } = await check(file, config, "--scenario=rollout-web", "--no-proof");
+    const { ids, report, stderr } = await check(
+      file,
+      config,
+      "--scenario=rollout-web",
+      "--no-proof",
+    );
     assert.deepEqual(ids, ["volume-attached-elsewhere-web"], stderr);
     assert.match(report.plan.Requests, /shop.test\/ through the Ingress/);
   });

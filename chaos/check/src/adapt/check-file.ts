@@ -23,8 +23,7 @@ const SERVER_URL =
 
 const COMMENTS = {
   variables: "The placeholders in the manifests. These values are made up.",
-  images:
-    "These images may need credentials. Keep those that you can pull, and replace the others with images that you have.",
+  images: "These images may need credentials. If you can't pull one, name an image that you have.",
   standIns:
     "The application seems to use these databases, which aren't in its manifests. If it has a password for MySQL or Redis, replace that in `secrets`, or set it here.",
   secrets: "The Secrets and keys that aren't in the manifests. These values are made up.",
@@ -188,7 +187,8 @@ export function writeCheckFile(original: Adaptation): string {
     .filter(([, value]) => Object.keys(value).length > 0)
     .map(([field, value]) => {
       const text = stringify({ [field]: value }, { ...KUBERNETES_YAML, lineWidth: 0 });
-      return `# ${COMMENTS[field as keyof typeof COMMENTS]}\n${text}`;
+      const body = field === "images" ? text.replace(/^(?=.)/gm, "# ") : text;
+      return `# ${COMMENTS[field as keyof typeof COMMENTS]}\n${body}`;
     });
   return [
     "apiVersion: flotilla.dev/v1alpha1\nkind: Check\n",

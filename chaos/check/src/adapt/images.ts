@@ -19,32 +19,35 @@ const PULLED_ONCE: Change = {
   meaning: "New pods start sooner than in production, and don't depend on the registry.",
 };
 
-/** Returns the replacement from the check file. Its keys are images with or without their tags. */
-function findReplacement(image: string, images: Record<string, string>): string | undefined {
+const removeTag = (image: string): string => image.replace(/(:[^/]*)?(@.*)?$/, "");
+
+/** Returns the key of the check file's `images` that applies to an image. */
+function findKey(image: string, images: Record<string, string>): string | undefined {
   const reference = parseImageReference(image);
-  const names = [
-    image,
-    image.replace(/(:[^/]*)?(@.*)?$/, ""),
-    reference && familiarName(reference),
-  ];
-  const key = names.find((name) => name !== undefined && Object.hasOwn(images, name));
-  return key === undefined ? undefined : images[key];
+  const names = [image, removeTag(image), ...(reference ? [familiarName(reference)] : [])];
+  return names.find((name) => Object.hasOwn(images, name));
 }
 
+/** @throws Error if the check file replaces an image that no container has */
 export function adaptImages(draft: Draft): void {
+  const { images } = draft.config;
+  const unused = new Set(Object.keys(images));
+
   for (const { owner, spec } of draft.listTemplates()) {
-    if (owner.kind === "CronJob") continue;
     for (const container of listAllContainers(spec)) {
       // OpenShift's triggers and some pipelines fill in an image that is left blank.
       const written = container.image?.trim() || container.name;
-      const replacement = findReplacement(written, draft.config.images);
-      const image = replacement ?? written;
+      const key = findKey(written, images);
+      unused.delete(key ?? "");
+      const image = (key && images[key]) ?? written;
       container.image = image;
-      if (image !== written) draft.report(REPLACED, `${written} with ${image}`);
+      // A copy's CronJobs are suspended.
+      if (owner.kind === "CronJob") continue;
 
+      if (image !== written) draft.report(REPLACED, `${written} with ${image}`);
       const registry = parseImageReference(image)?.registry ?? "";
-      if (!replacement && !PUBLIC_REGISTRIES.includes(registry)) {
-        draft.missing.images[image] = image;
+      if (!key && !PUBLIC_REGISTRIES.includes(registry)) {
+        draft.missing.images[removeTag(image)] = image;
       }
 
       // Otherwise an image that was built or loaded locally couldn't be used.
@@ -53,5 +56,9 @@ export function adaptImages(draft: Draft): void {
         draft.report(PULLED_ONCE, image);
       }
     }
+  }
+
+  if (unused.size > 0) {
+    throw new Error(`images: no container has the image ${[...unused].join(" or ")}`);
   }
 }

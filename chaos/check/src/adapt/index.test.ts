@@ -238,6 +238,17 @@ describe("what is missing", () => {
   });
 });
 
+test("an image is replaced whatever its tag, and a replacement that applies to none is an error", () => {
+  assert.equal(
+    run([deployment()], `${HEADER}images: {web: "web:dev"}`).pod.containers[0].image,
+    "web:dev",
+  );
+  assert.throws(
+    () => run([deployment()], `${HEADER}images: {"web:2": a}`),
+    /no container has the image web:2/,
+  );
+});
+
 describe("nodes and volumes", () => {
   test("workers get the labels of the first pool, and a contradiction is reported", () => {
     const { cluster, get, subjects } = run([

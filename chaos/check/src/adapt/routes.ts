@@ -20,6 +20,7 @@ interface Route {
   port: number | string | undefined;
 }
 
+const VALID_HOST = /^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$/;
 const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 /** The annotations of ingress-nginx that decide where a request goes, and how long it may take. */
 const ROUTING_ANNOTATION =
@@ -33,6 +34,10 @@ const SERVED: Change = {
 const OPENED: Change = {
   action: "Removed TLS, authentication, limits and snippets from",
   meaning: "Requests use plain HTTP, and reach the application without those checks.",
+};
+const RENAMED: Change = {
+  action: "Made up valid names for the hosts",
+  meaning: "An application that insists on its hostname rejects these requests.",
 };
 const ADMITTED: Change = {
   action: "Let Flotilla's Ingress proxy pass",
@@ -199,6 +204,15 @@ function adoptIngress(ingress: Ingress, draft: Draft): void {
   }
 }
 
+/** Replaces the hosts that a pipeline would fill in, such as "PLACEHOLDER". */
+function fillHosts({ metadata, spec }: Ingress, draft: Draft): void {
+  for (const [i, rule] of (spec?.rules ?? []).entries()) {
+    if (!rule.host || VALID_HOST.test(rule.host)) continue;
+    draft.report(RENAMED, rule.host);
+    rule.host = `${metadata.name}-${i + 1}.localhost`;
+  }
+}
+
 function admitProxy(policy: NetworkPolicy, draft: Draft): void {
   const { spec } = policy;
   if (!spec || (spec.policyTypes && !spec.policyTypes.includes("Ingress"))) return;
@@ -213,6 +227,7 @@ function admitProxy(policy: NetworkPolicy, draft: Draft): void {
 export function adaptRoutes(draft: Draft): void {
   for (const ingress of draft.list<Ingress>("Ingress")) adoptIngress(ingress, draft);
   for (const object of draft.objects) convertRoutes(object, draft);
+  for (const ingress of draft.list<Ingress>("Ingress")) fillHosts(ingress, draft);
 
   if (draft.list("Ingress").length === 0) return;
   for (const policy of draft.list<NetworkPolicy>("NetworkPolicy")) admitProxy(policy, draft);

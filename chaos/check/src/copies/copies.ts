@@ -15,7 +15,6 @@ import { findWorkload, nameList } from "@flotilla/chaos-experiment";
 import { findServedKind, isReady, unreadyPod } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
-import { findHook } from "../adapt/hooks.ts";
 import {
   findOwner,
   isPlacedAs,
@@ -23,6 +22,7 @@ import {
   STAND_IN_LABEL,
   type Workload,
 } from "../model/application.ts";
+import { findHook } from "./hooks.ts";
 import { describeObject, listNamespaces, relocate } from "./relocate.ts";
 import { readWorkloads } from "./workloads.ts";
 

@@ -2,9 +2,10 @@
 import type { KubeObject } from "@flotilla/api";
 import { type Clock, errorMessage, isNonEmpty, retry, withTimeout } from "@flotilla/base";
 import type { RequestDeps } from "@flotilla/chaos-runner";
-import { httpCaller, prepareCall } from "@flotilla/chaos-runner";
+import { httpCaller, isFailure, prepareCall } from "@flotilla/chaos-runner";
 import type { Copy } from "../copies/copies.ts";
 import { describeObject } from "../copies/relocate.ts";
+import { isTimeout } from "../diagnoses/evidence.ts";
 import { type CheckConfig, MAX_REQUESTS, type RequestConfig } from "../input/config.ts";
 import {
   type Behavior,
@@ -35,7 +36,7 @@ import { findWebSocket } from "./websockets.ts";
  */
 const RESPONSE_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 250;
-const WARM_UP = { perSecond: 10, durationMs: 1000 };
+const WARM_UP = { perSecond: 10, durationMs: 1000, maxRounds: 15 };
 const NOT_FOUND = 404;
 const MAX_REDIRECTS = 3;
 const LOGIN_PATH = /\b(log[-_]?in|sign[-_]?in|sso|saml|oauth2?|auth|authorize)\b/i;
@@ -162,14 +163,18 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
   return { request: undefined, problems, isSamePath: false };
 }
 
-/** Makes the replicas load their code and open their connections. */
+/**
+ * Makes the replicas load their code and open their connections. Without a readiness probe, some may
+ * not even listen yet.
+ */
 async function warmUp(requests: readonly Request[], { placement }: Copy, deps: LearnDeps) {
   if (requests.length === 0) return;
-  await createLoad(
-    requests,
-    placement,
-    deps,
-  )(WARM_UP.perSecond * requests.length, WARM_UP.durationMs);
+  const measure = createLoad(requests, placement, deps);
+  for (let round = 0; round < WARM_UP.maxRounds; round++) {
+    const samples = await measure(WARM_UP.perSecond * requests.length, WARM_UP.durationMs);
+    // A timeout is more likely from a queue, which another round would only lengthen.
+    if (samples.every((sample) => !isFailure(sample) || isTimeout(sample))) return;
+  }
 }
 
 function listCalls({ placement, workloads }: Copy, recorder: Recorder): Call[] {
@@ -229,10 +234,8 @@ async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: L
   for (const route of unused) {
     deps.note(`Skipped ${describeObject(route)}, which has no backend in this application`);
   }
-  for (const {
-    problems: [first],
-    isSamePath,
-  } of failed) {
+  for (const { problems, isSamePath } of failed) {
+    const [first] = problems;
     if (isSamePath) {
       deps.note(`Requests go to the Service directly, because of this: ${first}`);
     } else {
@@ -309,9 +312,8 @@ function listIdlePorts(
       const declared = listContainers(workload).flatMap(({ ports = [] }) => ports);
 
       const idle = new Map<string, string>();
-      for (const { name = "", port, targetPort = port, protocol } of workload.services.flatMap(
-        ({ spec }) => spec?.ports ?? [],
-      )) {
+      const ports = workload.services.flatMap(({ spec }) => spec?.ports ?? []);
+      for (const { name = "", port, targetPort = port, protocol } of ports) {
         const number =
           declared.find((each) => each.name === targetPort)?.containerPort ?? targetPort;
         if (typeof number !== "number" || isForMonitoring(name)) continue;

@@ -16,6 +16,7 @@ import {
   identifyCause,
   listFlaws,
   type ScenarioResult,
+  type Trial,
 } from "../run/result.ts";
 
 export interface Report {
@@ -153,19 +154,14 @@ export function getAdvice(finding: Finding): string | undefined {
       !trials.some((trial) => trial.hypothesis === hypothesis && trial.outcome === "ineffective"),
   );
   if (!next) return cause.advice;
+
   const untested = `${next.advice}${next.caveat ? ` ${next.caveat}.` : ""} (Not tested.)`;
-  return [
-    next.proves ? cause.advice : untested,
-    next.proves ? `Or: ${untested}` : cause.advice && `Or: ${cause.advice}`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+  if (!cause.advice) return untested;
+  // A patch for another cause is the less likely remedy.
+  return next.proves ? `${cause.advice} Or: ${untested}` : `${untested} Or: ${cause.advice}`;
 }
 
-function describeTrial(
-  { hypothesis, outcome, after, problem }: Finding["trials"][number],
-  { result }: Finding,
-): Fact {
+function describeTrial({ hypothesis, outcome, after, problem }: Trial, { result }: Finding): Fact {
   if (outcome !== "helped" || !after) {
     return [
       outcome === "undecided" ? "Undecided" : "Tried in vain",

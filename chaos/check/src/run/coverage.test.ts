@@ -56,6 +56,7 @@ function pass(
 test("a workload that no request depends on leaves a gap, and its own scenarios show nothing", () => {
   const workloads = [createWorkload("web"), createWorkload("worker", { services: [] })];
   assert.equal(pass([]), "passed");
+  assert.equal(pass([], { requests: [], reached: [] }), "inconclusive web");
   assert.equal(pass([], { skippedWorkloads: ["Service api"] }), "passed all");
   assert.equal(pass([], { workloads }), "passed worker");
   assert.equal(pass(["rollout-worker"], { workloads }), "inconclusive worker");

@@ -83,7 +83,8 @@ function listUnreached({ workloads, behavior, results }: CoverageInput): Gap[] {
         services.length > 0
           ? "Give an HTTP request that needs it with --request, or write an experiment with a client for its protocol."
           : "Only its start and its exit were watched. To find lost work, write an experiment with a workload.";
-      gaps.push(ofWorkload(id, `${id}: no request depended on it. ${remedy}`));
+      const gap = ofWorkload(id, `${id}: no request depended on it. ${remedy}`);
+      gaps.push(requests.length > 0 ? gap : { ...gap, weakens: () => true });
     } else if (!isEntry(workload) && wasDispensable(workload)) {
       const text = `${id}: every request succeeded while it was down. If some need it, give one with --request.`;
       gaps.push(ofWorkload(id, text));

@@ -4,7 +4,7 @@ import type { Hypothesis } from "../diagnoses/diagnosis.ts";
 import type { Cause } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
 import type { Scenario } from "../model/scenario.ts";
-import type { PodRow } from "../report/pod-timeline.ts";
+import type { PodRow } from "./pod-rows.ts";
 
 export interface JudgedCause extends Cause {
   /** Why the user accepts this cause. */

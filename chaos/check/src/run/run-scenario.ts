@@ -18,7 +18,7 @@ import {
 import type { Scenario } from "../model/scenario.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { writeScenario } from "../plan/experiment.ts";
-import { listPodRows } from "../report/pod-timeline.ts";
+import { listPodRows } from "./pod-rows.ts";
 import { isVague, judgeCauses, listFlaws, type ScenarioResult } from "./result.ts";
 
 const CREDENTIAL_HEADER = /auth|cookie|token|key|secret|password/i;
