@@ -41,7 +41,7 @@ export class Draft {
   readonly cluster: ClusterPlan = { workers: [], capacity: {} };
   readonly missing: Missing = { variables: {}, secrets: {}, configMaps: {}, images: {} };
   readonly substitutions: Substitution[] = [];
-  /** The objects that only an upgrade runs, such as "Job migrate". */
+  /** The hooks that an upgrade runs, such as "Job migrate". */
   readonly upgradeHooks: string[] = [];
   /** The skipped custom resources that would have run containers. */
   readonly skippedWorkloads: string[] = [];

@@ -35,8 +35,9 @@ export function adaptImages(draft: Draft): void {
 
   for (const { owner, spec } of draft.listTemplates()) {
     for (const container of listAllContainers(spec)) {
-      // OpenShift's triggers and some pipelines fill in an image that is left blank.
-      const written = container.image?.trim() || container.name;
+      // OpenShift's triggers and some pipelines fill in an image that is left blank. A made-up
+      // name must not lead to a stranger's image on Docker Hub.
+      const written = container.image?.trim() || `unset.invalid/${container.name}`;
       const key = findKey(written, images);
       unused.delete(key ?? "");
       const image = (key && images[key]) ?? written;

@@ -249,7 +249,27 @@ test("an image is replaced whatever its tag, and a replacement that applies to n
   );
 });
 
+test("a misspelled name in the check file is an error", () => {
+  assert.throws(() => run([deployment()], `${HEADER}variables: {TGA: a}`), /no placeholder TGA/);
+  assert.throws(() => run([deployment()], `${HEADER}secrets: {evn: {A: a}}`), /the Secret evn/);
+});
+
+test("a made-up image isn't one of Docker Hub", () => {
+  const adaptImage = (image: string) =>
+    run([deployment().replace("web:1", image)]).pod.containers[0].image;
+  assert.deepEqual(["$REGISTRY/web:$TAG", " "].map(adaptImage), [
+    "registry.invalid/web:tag",
+    "unset.invalid/app",
+  ]);
+});
+
 describe("nodes and volumes", () => {
+  test("workers get the old label for zones if a pod needs it", () => {
+    const key = "failure-domain.beta.kubernetes.io/zone";
+    const { cluster } = run([deployment({ pod: `nodeSelector: {${key}: a}` })]);
+    assert.equal(cluster.workers[0]?.[key], "a");
+  });
+
   test("workers get the labels of the first pool, and a contradiction is reported", () => {
     const { cluster, get, subjects } = run([
       deployment({ pod: "nodeSelector: {pool: apps}" }),

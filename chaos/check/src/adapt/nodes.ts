@@ -19,7 +19,6 @@ const MIN_WORKERS = 3;
 const USUAL_ZONES = 3;
 /** The labels that every node has, with values that only the host decides. */
 const FIXED_LABEL = /^(beta\.)?kubernetes\.io\/(os|arch)$/;
-const ZONE_LABEL = /^(topology|failure-domain\.beta)\.kubernetes\.io\/zone$/;
 /** The copies of all lanes, each in a rollout, could be on one node. */
 const CAPACITY_FACTOR = 16;
 /** Every host has room for requests up to these totals, in thousandths. */
@@ -74,7 +73,7 @@ class Labels {
   satisfy({ key, operator, values = [] }: Requirement): boolean {
     if (key === HOSTNAME) return true;
     if (FIXED_LABEL.test(key)) return false;
-    if (ZONE_LABEL.test(key)) {
+    if (key === ZONE) {
       if (operator !== "In") return true;
       this.zones ??= values.slice(0, USUAL_ZONES);
       return this.zones.every((zone) => values.includes(zone));
@@ -247,12 +246,12 @@ export function planNodes(draft: Draft): void {
   const countDomains = (isKey: (key: string) => boolean) =>
     Math.max(0, ...running.map((template) => countExclusive(template, running, isKey)));
   const keys = new Set(templates.flatMap(({ spec }) => listTopologyKeys(spec)));
-  const hasZones = labels.zones !== undefined || [...keys].some((key) => ZONE_LABEL.test(key));
+  const hasZones = labels.zones !== undefined || keys.has(ZONE);
   const zoneCount = Math.min(
     MAX_WORKERS,
     Math.max(
       USUAL_ZONES,
-      countDomains((key) => ZONE_LABEL.test(key)),
+      countDomains((key) => key === ZONE),
     ),
   );
   const zones =
@@ -261,7 +260,7 @@ export function planNodes(draft: Draft): void {
 
   // A disk can only move to another node of its zone.
   const needed = Math.max(
-    countDomains((key) => !ZONE_LABEL.test(key)),
+    countDomains((key) => key !== ZONE),
     zones.length * (cluster.cloudZones ? 2 : 1),
   );
   const count = config.workers ?? Math.min(MAX_WORKERS, Math.max(MIN_WORKERS, needed));
@@ -273,7 +272,7 @@ export function planNodes(draft: Draft): void {
     string,
   ][];
   const others = [...keys].filter(
-    (key) => key !== HOSTNAME && !ZONE_LABEL.test(key) && !labels.common.get(key),
+    (key) => key !== HOSTNAME && key !== ZONE && !labels.common.get(key),
   );
   cluster.workers = Array.from({ length: count }, (_, i) => ({
     ...Object.fromEntries(others.map((key) => [key, `domain-${i + 1}`])),

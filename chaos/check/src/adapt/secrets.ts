@@ -250,7 +250,10 @@ function setValue(object: Holder, key: string, value: string): void {
 
 const FIELDS = { Secret: "secrets", ConfigMap: "configMaps" } as const;
 
-/** Creates the Secrets and ConfigMaps that are missing, and adds missing keys to the others. */
+/**
+ * Creates the Secrets and ConfigMaps that are missing, and adds missing keys to the others.
+ * @throws Error if the check file has values for an object that nothing names
+ */
 export function provideValues(draft: Draft): void {
   const getObject = (kind: Kind, namespace: string, name: string): Holder => {
     const created = { apiVersion: "v1", kind, metadata: { name, namespace } };
@@ -259,8 +262,13 @@ export function provideValues(draft: Draft): void {
   };
 
   const needs = collectNeeds(draft).filter(({ name }) => name && name !== "kube-root-ca.crt");
+  // An optional reference or an operator's resource may name an object too.
+  const mentions = JSON.stringify([draft.objects, needs]);
   for (const [kind, field] of Object.entries(FIELDS) as [Kind, (typeof FIELDS)[Kind]][]) {
     for (const [name, values] of Object.entries(draft.config[field])) {
+      if (!mentions.includes(JSON.stringify(name))) {
+        throw new Error(`${field}: the manifests don't refer to the ${kind} ${name}`);
+      }
       for (const namespace of listHomes(kind, name, draft)) {
         const object = getObject(kind, namespace, name);
         for (const [key, value] of Object.entries(values)) setValue(object, key, value);

@@ -63,6 +63,10 @@ export const SERVERS: Record<StandIn["type"], Server> = {
   },
 };
 
+const ADMITTED: Change = {
+  action: "Let pods reach the stand-ins in spite of",
+  meaning: "Whether they may reach production's databases isn't checked.",
+};
 const ADDED: Change = {
   action: "Ran empty stand-ins for",
   meaning:
@@ -160,6 +164,7 @@ function redirectHosts(standIn: StandIn, namespace: string, draft: Draft): void 
 function admitStandIns(namespace: string, draft: Draft): void {
   const policies = draft.list<NetworkPolicy>("NetworkPolicy");
   if (policies.length === 0) return;
+  for (const policy of policies) draft.report(ADMITTED, describeObject(policy));
 
   const podSelector = { matchExpressions: [{ key: STAND_IN_LABEL, operator: "Exists" }] };
   for (const { spec } of policies) {

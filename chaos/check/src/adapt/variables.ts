@@ -33,25 +33,33 @@ function isForPipeline(text: string, path: readonly string[]): boolean {
 /**
  * Replaces the placeholders that the check file defines, wherever they are. Others get their default
  * or a made-up value, except in scripts and configuration files.
+ * @throws Error if the check file has a variable that the manifests lack
  */
 export function fillVariables(objects: readonly KubeObject[], draft: Draft): void {
   const given = new Map(Object.entries(draft.config.variables));
   const guessed = new Map<string, string>();
+  const unused = new Set(given.keys());
 
   replaceStrings(objects, (text, path) => {
     const field = path.at(-1) ?? "";
     const isOurs = isForPipeline(text, path);
-    const filled = text.replace(PLACEHOLDER, (placeholder, bare, braced, fallback) => {
+    const filled = text.replace(PLACEHOLDER, (placeholder, bare, braced, fallback, offset) => {
       const name: string = bare ?? braced;
+      unused.delete(name);
       if (given.has(name) || !isOurs) return given.get(name) ?? placeholder;
       if (fallback !== undefined) return fallback;
       draft.report(GUESSED, name);
-      return getOrInsert(guessed, name, () => guessValue(name, field));
+      // A made-up registry must not lead to a stranger's account on Docker Hub.
+      const suffix = field === "image" && offset === 0 ? ".invalid" : "";
+      return getOrInsert(guessed, name, () => guessValue(name, field) + suffix);
     });
     return isOurs && filled !== text && /^\d+$/.test(filled) && INTEGER_FIELD.test(field)
       ? Number(filled)
       : filled;
   });
+  if (unused.size > 0) {
+    throw new Error(`variables: the manifests have no placeholder ${[...unused].join(" or ")}`);
+  }
   draft.missing.variables = Object.fromEntries(guessed);
 }
 

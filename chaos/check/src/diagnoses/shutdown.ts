@@ -57,14 +57,10 @@ const getSleepSeconds = (container: Container | undefined): number =>
   );
 
 /** Proposes a hook for each of some containers in turn, and then for all of the pod's. */
-function delayEach(
-  workload: ObservedWorkload,
-  suspects: readonly Container[],
-  extraSeconds?: number,
-): Hypothesis[] {
+function delayEach(workload: ObservedWorkload, suspects: readonly Container[]): Hypothesis[] {
   const all = listContainers(workload);
   const choices = [...suspects.map((container) => [container]), ...(all.length > 1 ? [all] : [])];
-  return choices.flatMap((containers) => delayShutdown(workload, containers, extraSeconds));
+  return choices.flatMap((containers) => delayShutdown(workload, containers));
 }
 
 function extendGrace(workload: ObservedWorkload): Hypothesis {

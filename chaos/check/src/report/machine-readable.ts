@@ -30,7 +30,7 @@ const resultToJson = (result: ScenarioResult) => ({
   target: result.scenario.target,
   verdict: result.verdict,
   partial: result.isPartial,
-  recovered: !result.isDown,
+  down: result.isDown,
   remark: result.remark,
   requests: result.requests,
   failedRequests: result.failedRequests,

@@ -27,7 +27,7 @@ export interface Gap {
 export interface CoverageInput {
   workloads: readonly Workload[];
   behavior: Behavior;
-  /** The objects that only an upgrade runs. */
+  /** The hooks that an upgrade runs. */
   upgradeHooks: readonly string[];
   /** The custom resources that would have run containers. */
   skippedWorkloads: readonly string[];
