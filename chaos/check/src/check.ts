@@ -23,6 +23,7 @@ import { listGaps, markPartial } from "./run/coverage.ts";
 import { Lanes, type LanesDeps } from "./run/lanes.ts";
 import { testHypotheses } from "./run/prove.ts";
 import {
+  acceptConclusions,
   decideVerdict,
   describeCause,
   type Finding,
@@ -242,8 +243,8 @@ class Check {
   }
 
   /** Repeats scenarios with the findings' patches, to test whether the patches work. */
-  testHypotheses(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
-    return testHypotheses(this.findings, scenarios, this.input.objects, {
+  async testHypotheses(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
+    await testHypotheses(this.findings, scenarios, this.input.objects, {
       onRound: (attempts) =>
         this.progress(
           `Trying ${attempts.map(({ hypothesis }) => hypothesis.change).join(", and ")}`,
@@ -255,6 +256,7 @@ class Check {
         return this.lanes.runAll(selected);
       },
     });
+    acceptConclusions(this.findings, this.results, this.input.config);
   }
 
   async buildReport({ workloads }: Copy, behavior: Behavior): Promise<Report> {
@@ -328,6 +330,7 @@ class Check {
       behavior,
       workers: this.listWorkers(),
       recorder: this.recorder,
+      readLog: this.deps.requests.readLog,
       runExperiment: (experiment, text) => this.deps.runExperiment(experiment, text, signal),
     };
 

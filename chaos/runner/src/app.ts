@@ -125,8 +125,10 @@ export function connectCluster(
     return body;
   };
 
-  const readLog: RequestDeps["readLog"] = async (namespace, pod, container) =>
-    readTail(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
+  const readLog: RequestDeps["readLog"] = async (namespace, pod, container, options) => {
+    const query = { container, previous: `${options?.previous ?? false}` };
+    return readTail(await openLog(namespace, pod, query, { timeoutMs: LOG_TIMEOUT_MS }));
+  };
 
   const streamLog: RequestDeps["streamLog"] = (
     { namespace, pod, container, previous, follow, sinceTime },

@@ -185,6 +185,30 @@ function listTopologyKeys(spec: PodSpec): string[] {
     .filter(Boolean);
 }
 
+/** Returns how many nodes or zones the pods need at least, to keep apart as they ask. */
+function countDomains(templates: readonly Template[], isKey: (key: string) => boolean): number {
+  const running = templates.filter(({ owner }) => owner.kind !== "Job");
+  return Math.max(0, ...running.map((template) => countExclusive(template, running, isKey)));
+}
+
+function makeUpZones(templates: readonly Template[]): string[] {
+  const needed = countDomains(templates, (key) => key === ZONE);
+  const length = Math.min(MAX_WORKERS, Math.max(USUAL_ZONES, needed));
+  return Array.from({ length }, (_, i) => `zone-${"abcdefgh"[i]}`);
+}
+
+function countWorkers(templates: readonly Template[], zones: number, draft: Draft): number {
+  const { cluster, config } = draft;
+  if (config.workers) return config.workers;
+
+  // A disk can only move to another node of its zone.
+  const forDisks = zones * (cluster.cloudZones ? 2 : 1);
+  const forPods = countDomains(templates, (key) => key !== ZONE);
+  const count = Math.min(MAX_WORKERS, Math.max(MIN_WORKERS, forDisks, forPods));
+  if (count > MIN_WORKERS) draft.report(MORE_WORKERS, `${count} in all`);
+  return count;
+}
+
 /** Returns how many pods must each have their own node or zone, because of one workload's rules. */
 function countExclusive(
   template: Template,
@@ -232,7 +256,7 @@ function planCapacity(templates: readonly Template[], draft: Draft): void {
 }
 
 export function planNodes(draft: Draft): void {
-  const { cluster, config } = draft;
+  const { cluster } = draft;
   const templates = draft.listTemplates().filter(({ owner }) => owner.kind !== "CronJob");
   const labels = new Labels();
   for (const template of templates) {
@@ -242,29 +266,10 @@ export function planNodes(draft: Draft): void {
   }
   planCapacity(templates, draft);
 
-  const running = templates.filter(({ owner }) => owner.kind !== "Job");
-  const countDomains = (isKey: (key: string) => boolean) =>
-    Math.max(0, ...running.map((template) => countExclusive(template, running, isKey)));
   const keys = new Set(templates.flatMap(({ spec }) => listTopologyKeys(spec)));
   const hasZones = labels.zones !== undefined || keys.has(ZONE);
-  const zoneCount = Math.min(
-    MAX_WORKERS,
-    Math.max(
-      USUAL_ZONES,
-      countDomains((key) => key === ZONE),
-    ),
-  );
-  const zones =
-    labels.zones ??
-    Array.from({ length: hasZones ? zoneCount : 1 }, (_, i) => `zone-${"abcdefgh"[i]}`);
-
-  // A disk can only move to another node of its zone.
-  const needed = Math.max(
-    countDomains((key) => key !== ZONE),
-    zones.length * (cluster.cloudZones ? 2 : 1),
-  );
-  const count = config.workers ?? Math.min(MAX_WORKERS, Math.max(MIN_WORKERS, needed));
-  if (!config.workers && count > MIN_WORKERS) draft.report(MORE_WORKERS, `${count} in all`);
+  const zones = labels.zones ?? (hasZones ? makeUpZones(templates) : ["zone-a"]);
+  const count = countWorkers(templates, zones.length, draft);
   cluster.cloudZones &&= zones;
 
   const common = [...labels.common].filter(([, value]) => value !== undefined) as [

@@ -20,6 +20,19 @@ const REDUCED: Change = {
     "Each pod gets a larger share of the requests. A budget still allows none, some or all to be evicted. Whether all replicas fit into a quota isn't checked.",
 };
 
+/** Systems with a quorum are rarely larger, and wouldn't start with fewer members than they expect. */
+const MAX_OTHER_REPLICAS = 9;
+
+const OTHERS_REDUCED: Change = {
+  action: `Ran at most ${MAX_OTHER_REPLICAS} replicas of`,
+  meaning: "Its pods may not start if their configuration lists the others.",
+};
+
+const RAISED: Change = {
+  action: "Started with the autoscaler's minimum of replicas for",
+  meaning: "The moment before the autoscaler has scaled it isn't checked.",
+};
+
 const STARTED: Change = {
   action: "Ran the replicas that something else would start for",
   meaning: "Scaling from zero isn't checked.",
@@ -92,6 +105,7 @@ function limitDeployment(deployment: Deployment, draft: Draft): void {
   const wanted = Math.min(maxReplicas, Math.max(written, minReplicas));
   const replicas = Math.min(wanted, MAX_REPLICAS);
   if (replicas !== written) spec.replicas = replicas;
+  if (replicas > written) draft.report(RAISED, describeObject(deployment));
   if (maxReplicas <= MAX_REPLICAS) return;
 
   draft.report(
@@ -118,5 +132,10 @@ function limitDeployment(deployment: Deployment, draft: Draft): void {
 export function limitReplicas(draft: Draft): void {
   for (const deployment of draft.list<Deployment>("Deployment")) {
     if (deployment.spec?.template) limitDeployment(deployment, draft);
+  }
+  for (const { owner, replicas } of draft.listTemplates()) {
+    if (replicas <= MAX_OTHER_REPLICAS) continue;
+    (owner as Deployment).spec.replicas = MAX_OTHER_REPLICAS;
+    draft.report(OTHERS_REDUCED, `${describeObject(owner)} (${replicas})`);
   }
 }

@@ -15,6 +15,7 @@ import {
   patchWorkload,
   REPLICA_CAVEAT,
 } from "./patches.ts";
+import { explainsStuckPods } from "./restarts.ts";
 
 export const budgetBlocksDrain = defineDiagnosis({
   name: "budget-blocks-drain",
@@ -146,9 +147,11 @@ export const operationBlocked = defineDiagnosis({
   name: "operation-blocked",
   isBlocking: true,
   explain(evidence) {
-    const isExplained = [unschedulable, quotaExceeded, volumeAttachedElsewhere].some(
-      ({ explain }) => explain(evidence, []).length > 0,
-    );
+    const isExplained =
+      explainsStuckPods(evidence) ||
+      [unschedulable, quotaExceeded, volumeAttachedElsewhere].some(
+        ({ explain }) => explain(evidence, []).length > 0,
+      );
     return evidence.blocked
       .filter(({ blocked }) => !blocked?.budget && !isExplained)
       .map(({ reason }) => ({ workload: evidence.scenario.target, failures: [], text: reason }));

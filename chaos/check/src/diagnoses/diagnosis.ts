@@ -1,12 +1,14 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Problem, Sample } from "@flotilla/chaos-runner";
-import type { Behavior, Workload } from "../model/application.ts";
+import type { Behavior, Request, Workload } from "../model/application.ts";
 import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
 
 /** Everything that is known about one run of a scenario. Times are on the monotonic clock. */
 export interface Evidence extends Pick<Behavior, "calls" | "reached" | "baseline"> {
   scenario: Scenario;
+  /** The requests that were repeated. */
+  load: readonly Request[];
   /** The application's workloads, with the pods that they had during the run. */
   workloads: readonly ObservedWorkload[];
   /** The connections that were open or attempted during the run. */

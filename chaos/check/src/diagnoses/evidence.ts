@@ -1,6 +1,7 @@
 // Queries that several diagnoses share.
 import type { Sample } from "@flotilla/chaos-runner";
-import type { ConnectionRecord, Period, PodRecord } from "../model/records.ts";
+import { classifyFailure, listContainers, type Workload } from "../model/application.ts";
+import type { ConnectionRecord, ContainerExit, Period, PodRecord } from "../model/records.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
 
 /**
@@ -13,6 +14,9 @@ export const TOLERANCE_MS = 300;
  * too.
  */
 export const PROXY_SYNC_MS = 2000;
+
+/** Failures that are further apart than this aren't one burst. */
+const MAX_PAUSE_MS = 1500;
 
 export const formatSeconds = (durationMs: number): string =>
   `${Number((Math.max(0, durationMs) / 1000).toFixed(durationMs < 10_000 ? 1 : 0))} s`;
@@ -70,7 +74,10 @@ export function matchAttempts(
   return matches;
 }
 
-/** Pairs the requests with the connections that a pod has closed when they failed. */
+/**
+ * Pairs the requests with the connections that a pod has closed when they failed. A request that got
+ * a response can only have lost a connection between two pods, and not its own.
+ */
 export function matchClosures(
   failures: readonly Sample[],
   connections: readonly ConnectionRecord[],
@@ -79,7 +86,9 @@ export function matchClosures(
   const matches: Match[] = [];
   for (const failure of failures) {
     const connection = closed.find(
-      ({ end }) => Math.abs((end?.atMs ?? Infinity) - failure.endMs) <= TOLERANCE_MS,
+      ({ client, end }) =>
+        (client || !hasResponse(failure)) &&
+        Math.abs((end?.atMs ?? Infinity) - failure.endMs) <= TOLERANCE_MS,
     );
     if (connection && !isTimeout(failure)) matches.push({ failure, connection });
   }
@@ -88,6 +97,31 @@ export function matchClosures(
 
 export const isTimeout = ({ error }: Sample): boolean =>
   error?.startsWith("no response within") ?? false;
+
+export const hasResponse = ({ error }: Sample): boolean => error?.startsWith("HTTP ") ?? false;
+
+/** Returns the first failure, and those like it that follow without a pause. */
+export function takeBurst(failures: readonly Sample[]): Sample[] {
+  const burst = failures.slice(0, 1);
+  for (const failure of failures.slice(1)) {
+    const last = burst.at(-1) ?? failure;
+    if (failure.startMs - last.startMs > MAX_PAUSE_MS) break;
+    if (classifyFailure(failure) === classifyFailure(last)) burst.push(failure);
+  }
+  return burst;
+}
+
+/** Describes how a container has exited, for example as `exited with 1 ("connection refused")`. */
+export function describeExit({ reason, exitCode, logLine }: ContainerExit): string {
+  if (reason === "OOMKilled") return "ran out of memory";
+  return `exited with ${exitCode}${logLine ? ` (${JSON.stringify(logLine)})` : ""}`;
+}
+
+/** Names a container, by its pod's name alone if the pod has no other. */
+export const describeContainer = (workload: Workload, pod: PodRecord, container: string): string =>
+  listContainers(workload).every(({ name }) => name === container)
+    ? pod.name
+    : `the container ${container} of ${pod.name}`;
 
 /** Returns the matches of the pod that has most of them. */
 export const selectWorstPod = (matches: readonly Match[]): Match[] =>

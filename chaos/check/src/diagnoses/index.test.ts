@@ -41,8 +41,11 @@ function diagnoseOne(evidence: Evidence, failures: Sample[], name: string) {
   };
 }
 
-const failBetween = (fromMs: number, toMs: number) =>
-  every100Ms(fromMs, toMs).map((atMs) => fail(atMs));
+const SLEEPS = { lifecycle: { preStop: { sleep: { seconds: 3 } } } };
+const BLOCKED = [{ kind: "unavailable", reason: "blocked", blocked: {} } as const];
+
+const failBetween = (fromMs: number, toMs: number, error?: string) =>
+  every100Ms(fromMs, toMs).map((atMs) => fail(atMs, 5, error));
 const refuse = (pod: PodRecord, fromMs: number, toMs: number) =>
   every100Ms(fromMs, toMs).map((atMs) => connect(pod, atMs + 20, { isAccepted: false }));
 const closeAt = (pod: PodRecord, atMs: number, client?: PodRecord) =>
@@ -83,9 +86,38 @@ describe("shutdown", () => {
 
   test("a patch never replaces the user's own hook", () => {
     const pod = deleted();
-    const container = { lifecycle: { preStop: { exec: { command: ["/deregister"] } } } };
-    const evidence = rollOut(pod, { connections: refuse(pod, 1100, 2000) }, { container });
-    assert.equal(diagnoseOne(evidence, failBetween(1100, 2000), "no-prestop").patches, undefined);
+    const patchHook = (preStop: object) => {
+      const container = { lifecycle: { preStop } };
+      const evidence = rollOut(pod, { connections: refuse(pod, 1100, 2000) }, { container });
+      return diagnoseOne(evidence, failBetween(1100, 2000), "no-prestop");
+    };
+
+    assert.deepEqual(patchHook({ exec: { command: ["/quit", "a b"] } }).container.lifecycle, {
+      preStop: { exec: { command: ["sh", "-c", 'sleep 5; exec "$@"', "sh", "/quit", "a b"] } },
+    });
+    assert.equal(patchHook({ httpGet: { port: 80 } }).patches, undefined);
+  });
+
+  test("a hook that has failed is named as the reason", () => {
+    const pod = deleted({ hasHookFailed: true });
+    const evidence = rollOut(pod, { connections: refuse(pod, 1100, 2000) });
+    assert.match(diagnoseOne(evidence, failBetween(1100, 2000), "no-prestop").text, /hook failed$/);
+  });
+
+  test("errors after SIGTERM aren't requests that were cut off, and a second hook isn't tried", () => {
+    const pod = deleted({ goneMs: 7000 });
+    const connections = [closeAt(pod, 4200)];
+    const errors = failBetween(4100, 6000, "HTTP 503");
+
+    const withHook = rollOut(pod, { connections }, { container: SLEEPS });
+    assert.equal(diagnoseOne(withHook, errors, "errors-after-sigterm").patches, undefined);
+    const { hypotheses } = diagnoseOne(
+      rollOut(pod, { connections }),
+      errors,
+      "errors-after-sigterm",
+    );
+    assert.equal(hypotheses?.[0]?.proves, "no-prestop");
+    diagnoseOne(withHook, failBetween(1500, 3000, "HTTP 503"), "unknown");
   });
 
   test("an unanswered connection explains the requests that waited for it, and no others", () => {
@@ -179,7 +211,7 @@ describe("shutdown", () => {
 });
 
 test("a blocked rollout is explained by what its new pod waits for", () => {
-  const blocked = [{ kind: "unavailable", reason: "blocked", blocked: {} } as const];
+  const blocked = BLOCKED;
   const wait = (reason: Obstacle["reason"]) =>
     rollOut(
       createPod("web-new", { ready: [], obstacle: { reason, message: "why. preemption: no" } }),
@@ -230,7 +262,79 @@ describe("startup", () => {
 
   test("a pod that has listened before has another problem", () => {
     const evidence = rollOut(pod, { connections: [connect(pod, 600), ...refuse(pod, 2000, 2500)] });
-    diagnoseOne(evidence, failBetween(2000, 2500), "unknown");
+    const { hypotheses = [] } = diagnoseOne(evidence, failBetween(2000, 2500), "unknown");
+    assert.deepEqual(
+      hypotheses.map(({ proves }) => proves),
+      ["no-prestop", "no-readiness-probe"],
+    );
+  });
+
+  test("errors from a new pod's first connection on need a probe of what is requested", () => {
+    const web = createWorkload("web", {
+      pods: [pod, deleted({ sinceMs: 500 })],
+      container: SLEEPS,
+    });
+    const evidence = createEvidence("rollout", "web", [web], { connections: [connect(pod, 900)] });
+    const { container } = diagnoseOne(
+      evidence,
+      failBetween(900, 5000, "HTTP 502"),
+      "ready-too-early",
+    );
+
+    assert.deepEqual(container.startupProbe?.httpGet, { path: "/cart", port: 8080 });
+    diagnoseOne(evidence, failBetween(3600, 5000, "HTTP 502"), "errors-after-sigterm");
+  });
+
+  test("a Service that publishes unready pods is blamed instead of their probe", () => {
+    const starting = createPod("web-new", { ready: [[5000, Infinity]] });
+    const connections = refuse(starting, 600, 3500);
+    const service = { publishNotReadyAddresses: true };
+    const failures = failBetween(600, 3500);
+    diagnoseOne(
+      rollOut(starting, { connections }, { service }),
+      failures,
+      "unready-pods-published",
+    );
+    diagnoseOne(rollOut(starting, { connections }), failures, "unknown");
+  });
+});
+
+describe("pods that don't come up again", () => {
+  const exits = [...exitAt(0, 137), { ...exitAt(2000, 1)[0]!, logLine: "web.pid exists" }];
+  const crash = (fields: Partial<PodRecord>, container = {}) => {
+    const pods = [createPod("web-1", { ready: [[BEFORE_MS, 400]], ...fields }), createPod("web-2")];
+    const web = createWorkload("web", { pods, container });
+    return createEvidence("crash", "web", [web], { hasRecovered: false, faultEndMs: 0 });
+  };
+
+  test("a container that keeps exiting is reported with its log, and once", () => {
+    const { text } = diagnoseOne(crash({ exits }), [], "crash-loop");
+    assert.match(text, /^web-1 exited with 1 \("web.pid exists"\) each time it restarted/);
+
+    const pod = createPod("web-new", { createdMs: 100, ready: [], exits });
+    const { spec } = diagnoseOne(rollOut(pod, { blocked: BLOCKED }), [], "crash-loop");
+    assert.equal(spec.strategy?.type, "Recreate");
+  });
+
+  test("a liveness probe that kills a starting container needs a startup probe", () => {
+    const livenessKills = [{ container: "web", atMs: 1900 }];
+    const evidence = crash(
+      { exits, livenessKills },
+      { livenessProbe: { tcpSocket: { port: 80 } } },
+    );
+    const { container } = diagnoseOne(evidence, [], "liveness-kills-startup");
+    assert.deepEqual(container.startupProbe?.tcpSocket, { port: 80 });
+  });
+
+  test("a StatefulSet's first pod that stays unready may wait for the others", () => {
+    const pods = [createPod("web-0", { createdMs: 100, ready: [] })];
+    const web = createWorkload("web", { kind: "StatefulSet", pods });
+    const evidence = createEvidence("cold-start", undefined, [web], { hasRecovered: false });
+    const [cause, ...others] = diagnose(evidence, []);
+    assert.deepEqual(
+      [cause?.name, cause?.hypotheses?.[0]?.change, others],
+      ["startup-deadlock", "podManagementPolicy: Parallel", []],
+    );
   });
 });
 
@@ -396,6 +500,40 @@ describe("dependencies", () => {
     assert.deepEqual(container.livenessProbe, { tcpSocket: { port: "http" }, periodSeconds: 1 });
 
     diagnoseOne(loseApi(createPod("web-1", { exits })), [], "exits-without-dependency");
+  });
+
+  test("a readiness probe is only blamed if requests succeeded without the dependency", () => {
+    const evidence = loseApi(
+      createPod("web-1", {
+        ready: [
+          [BEFORE_MS, 3000],
+          [13_000, Infinity],
+        ],
+      }),
+    );
+    diagnoseOne(evidence, failBetween(3500, 13_000), "readiness-checks-dependency");
+    const slowLoad = { ...evidence, baseline: { ...BASELINE, perSecond: 10 } };
+    diagnoseOne(slowLoad, failBetween(0, 13_000), "dependency-unavailable");
+  });
+
+  test("a caller that pauses long after its dependency is back is slow to reconnect", () => {
+    const client = createPod("web-1");
+    const reconnectAt = (atMs: number) =>
+      summarize(
+        loseApi(client, {
+          connections: [closeAt(old, 50, client), connect(old, atMs, { client })],
+        }),
+        failBetween(100, atMs - 100, "HTTP 503"),
+      ).map((summary) => summary.split(" ")[0]);
+    assert.deepEqual(reconnectAt(30_000), ["slow-reconnection", "dependency-unavailable"]);
+    assert.deepEqual(reconnectAt(16_000), ["dependency-unavailable"]);
+  });
+
+  test("a caller that has started before its dependency must still connect to it", () => {
+    const pod = createPod("web-1", { createdMs: 100, ready: [[1000, Infinity]] });
+    const evidence = loseApi(pod, { hasRecovered: false });
+    const { text } = diagnoseOne(evidence, failBetween(1000, 39_000), "no-reconnection");
+    assert.match(text, /^web-1 started before api, and never connected to it/);
   });
 
   test("requests that hang with a slow dependency need a timeout", () => {

@@ -12,6 +12,8 @@ import {
   livenessChecksDependency,
   noClientTimeout,
   noReconnection,
+  readinessChecksDependency,
+  slowReconnection,
 } from "./dependencies.ts";
 import type { Evidence, Explanation } from "./diagnosis.ts";
 import {
@@ -23,8 +25,10 @@ import {
   undetectedCrash,
   undetectedNode,
 } from "./outages.ts";
+import { crashLoop, livenessKillsStartup, startupDeadlock } from "./restarts.ts";
 import {
   containerExitsEarly,
+  errorsAfterSigterm,
   gracePeriodTooShort,
   idleConnectionClosed,
   keepAlivePinsPod,
@@ -33,7 +37,7 @@ import {
   sigtermIgnored,
 } from "./shutdown.ts";
 import { staleAddresses } from "./stale-addresses.ts";
-import { noReadinessProbe } from "./startup.ts";
+import { noReadinessProbe, readyTooEarly, unreadyPodsPublished } from "./startup.ts";
 import { unknown } from "./unknown.ts";
 
 /**
@@ -45,13 +49,18 @@ const DIAGNOSES = [
   unschedulable,
   quotaExceeded,
   volumeAttachedElsewhere,
+  livenessKillsStartup,
+  crashLoop,
+  startupDeadlock,
   operationBlocked,
 
   staleAddresses,
+  readinessChecksDependency,
   noClientTimeout,
   livenessChecksDependency,
   exitsWithoutDependency,
   noReconnection,
+  slowReconnection,
   dependencyUnavailable,
 
   rolloutStrategy,
@@ -60,8 +69,10 @@ const DIAGNOSES = [
   noBudget,
   undetectedNode,
 
+  unreadyPodsPublished,
   noReadinessProbe,
   undetectedCrash,
+  readyTooEarly,
 
   gracePeriodTooShort,
   sigtermIgnored,
@@ -70,6 +81,7 @@ const DIAGNOSES = [
   keepAlivePinsPod,
   requestsCutOff,
   idleConnectionClosed,
+  errorsAfterSigterm,
 
   staleConntrackEntry,
   background,

@@ -1,5 +1,5 @@
 // The changes to manifests that diagnoses propose. kubectl and Kustomize both accept them.
-import type { Container, KubeObject } from "@flotilla/api";
+import type { Container, KubeObject, Probe } from "@flotilla/api";
 import { guessProtocol } from "@flotilla/chaos-experiment";
 import { listContainers, REPLACED_VOLUME_ANNOTATION, type Workload } from "../model/application.ts";
 import type { Hypothesis, Patch } from "./diagnosis.ts";
@@ -7,6 +7,7 @@ import type { Hypothesis, Patch } from "./diagnosis.ts";
 /** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
 const PRE_STOP_SECONDS = 5;
 export const DEFAULT_GRACE_SECONDS = 30;
+const MAX_STARTUP_SECONDS = 300;
 
 const createPatch = (
   type: Patch["type"],
@@ -43,9 +44,25 @@ export function findPreStopSeconds(container: Container | undefined): number | u
   return seconds === undefined ? undefined : Number(seconds);
 }
 
+/** Returns how long a preStop hook sleeps at least, whatever else it does. */
+export const getSleepSeconds = (container: Container | undefined): number =>
+  findPreStopSeconds(container) ??
+  Number(
+    /\bsleep (\d+)/.exec(container?.lifecycle?.preStop?.exec?.command?.join(" ") ?? "")?.[1] ?? 0,
+  );
+
+/** Returns the patch of a preStop hook that waits. A command that does more runs afterward. */
+function buildDelay(container: Container, seconds: number): object {
+  const command = container.lifecycle?.preStop?.exec?.command;
+  if (command && findPreStopSeconds(container) === undefined) {
+    return { exec: { command: ["sh", "-c", `sleep ${seconds}; exec "$@"`, "sh", ...command] } };
+  }
+  return { ...(command && { exec: null }), sleep: { seconds } };
+}
+
 /**
  * Proposes preStop hooks that delay SIGTERM for some containers. It proposes nothing if one of them
- * has a hook that does more than sleep, because a hook has only one action.
+ * has a hook that sends a request, because a hook has only one action.
  * @param extraSeconds how much longer than the pod's longest hook they wait
  */
 export function delayShutdown(
@@ -53,20 +70,17 @@ export function delayShutdown(
   containers: readonly Container[],
   extraSeconds = PRE_STOP_SECONDS,
 ): Hypothesis[] {
-  if (containers.some((container) => findPreStopSeconds(container) === undefined)) return [];
+  if (containers.some(({ lifecycle }) => lifecycle?.preStop?.httpGet)) return [];
   const all = listContainers(workload);
-  const seconds =
-    Math.max(...all.map((container) => findPreStopSeconds(container) ?? 0)) + extraSeconds;
+  const seconds = Math.max(...all.map(getSleepSeconds)) + extraSeconds;
 
   const graceSeconds = getGraceSeconds(workload);
   const needsGrace = graceSeconds < DEFAULT_GRACE_SECONDS || 2 * seconds > graceSeconds;
   const patch = patchPods(workload, {
     ...(needsGrace && { terminationGracePeriodSeconds: graceSeconds + extraSeconds }),
-    containers: containers.map(({ name, lifecycle }) => ({
-      name,
-      lifecycle: {
-        preStop: { ...(lifecycle?.preStop?.exec && { exec: null }), sleep: { seconds } },
-      },
+    containers: containers.map((container) => ({
+      name: container.name,
+      lifecycle: { preStop: buildDelay(container, seconds) },
     })),
   });
 
@@ -93,6 +107,24 @@ export const addReadinessProbe = (
     }),
   ],
 });
+
+/** Removes a probe's action, in a strategic merge patch. */
+export const NO_ACTION = { httpGet: null, tcpSocket: null, exec: null, grpc: null };
+
+/**
+ * Returns a patch that gives a container a startup probe. Until that succeeds, the container isn't
+ * ready, and its liveness probe doesn't run.
+ */
+export const setStartupProbe = (workload: Workload, container: Container, action: Probe): Patch =>
+  patchContainer(workload, container, {
+    startupProbe: {
+      ...(container.startupProbe && NO_ACTION),
+      ...action,
+      periodSeconds: 1,
+      timeoutSeconds: 5,
+      failureThreshold: MAX_STARTUP_SECONDS,
+    },
+  });
 
 /** The caveat of every patch that adds a replica. */
 export const REPLICA_CAVEAT =

@@ -18,8 +18,11 @@ import {
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
+  describeContainer,
   formatSeconds,
+  hasResponse,
   isTerminatingAt,
+  isTimeout,
   listConnectionsTo,
   listFailures,
   type Match,
@@ -33,8 +36,8 @@ import {
 import {
   DEFAULT_GRACE_SECONDS,
   delayShutdown,
-  findPreStopSeconds,
   getGraceSeconds,
+  getSleepSeconds,
   patchPods,
 } from "./patches.ts";
 
@@ -48,13 +51,8 @@ const IN_PROGRESS_MS = 50;
  */
 const MAX_RACE_MS = 250;
 const MAX_RACES_PER_POD = 2;
-
-/** Returns how long a preStop hook sleeps at least. */
-const getSleepSeconds = (container: Container | undefined): number =>
-  findPreStopSeconds(container) ??
-  Number(
-    /\bsleep (\d+)/.exec(container?.lifecycle?.preStop?.exec?.command?.join(" ") ?? "")?.[1] ?? 0,
-  );
+/** Fewer errors than this may coincide with a shutdown by chance. */
+const MIN_ERRORS = 2;
 
 /** Proposes a hook for each of some containers in turn, and then for all of the pod's. */
 function delayEach(workload: ObservedWorkload, suspects: readonly Container[]): Hypothesis[] {
@@ -112,7 +110,11 @@ function listKills(evidence: Evidence, workload: ObservedWorkload): Kill[] {
   if (!isGraceful(scenario)) return [];
 
   return workload.pods.flatMap((pod) => {
-    const { sinceMs = 0, gracePeriodMs = 0, portClosedMs = Infinity } = pod.termination ?? {};
+    const {
+      sinceMs = -Infinity,
+      gracePeriodMs = 0,
+      portClosedMs = Infinity,
+    } = pod.termination ?? {};
     if (sinceMs < startMs) return [];
 
     return pod.exits
@@ -155,9 +157,6 @@ function explainKills(
   });
 }
 
-const describeContainer = ({ pod, container }: Kill, workload: ObservedWorkload): string =>
-  listContainers(workload).length > 1 ? `the container ${container} of ${pod.name}` : pod.name;
-
 export const gracePeriodTooShort = defineDiagnosis({
   name: "grace-period-too-short",
   explain: (evidence, failures) =>
@@ -168,7 +167,7 @@ export const gracePeriodTooShort = defineDiagnosis({
           ? "had closed its port and was still shutting down"
           : "was still in its preStop hook";
       return {
-        text: `${describeContainer(kill, workload)} ${state} when its grace period of ${seconds} s ended, and was killed`,
+        text: `${describeContainer(workload, kill.pod, kill.container)} ${state} when its grace period of ${seconds} s ended, and was killed`,
         isObserved: kill.reason === "preStopTooLong",
         hypotheses: [extendGrace(workload)],
       };
@@ -181,7 +180,7 @@ export const sigtermIgnored = defineDiagnosis({
     explainKills(evidence, failures, ["keptListening", "unknown"], (kill, workload) => {
       const state = kill.reason === "keptListening" ? "kept listening" : "kept running";
       return {
-        text: `${describeContainer(kill, workload)} ${state} after SIGTERM, and was killed when its grace period of ${getGraceSeconds(workload)} s ended`,
+        text: `${describeContainer(workload, kill.pod, kill.container)} ${state} after SIGTERM, and was killed when its grace period of ${getGraceSeconds(workload)} s ended`,
         // Without a port, nothing shows whether it was still finishing its work.
         isObserved: kill.reason === "keptListening",
         hypotheses:
@@ -219,7 +218,7 @@ export const noPreStop = defineDiagnosis({
         workload: workload.id,
         failures: listFailures(matches),
         isObserved: true,
-        text: `${server.name} closed its port ${gap} before ${removal}`,
+        text: `${server.name} closed its port ${gap} before ${removal}${server.termination?.hasHookFailed ? ", because its preStop hook failed" : ""}`,
         hypotheses,
         ...(hypotheses.length === 0 && {
           advice: "Let the preStop hook wait some seconds before it stops the server.",
@@ -236,7 +235,7 @@ export const containerExitsEarly = defineDiagnosis({
   name: "container-exits-early",
   explain: (evidence, all) =>
     explainEach(evidence.workloads, (workload) => {
-      const errors = all.filter(({ error }) => error?.startsWith("HTTP "));
+      const errors = all.filter(hasResponse);
       const shutdowns = workload.pods
         .map(({ name, exits: history, termination }) => {
           const { sinceMs = Infinity } = termination ?? {};
@@ -302,7 +301,7 @@ export const keepAlivePinsPod = defineDiagnosis({
   name: "keep-alive-pins-pod",
   explain(evidence, failures) {
     const killed = explainKills(evidence, failures, ["keptServing"], (kill, workload) => ({
-      text: `${describeContainer(kill, workload)} had closed its port, but kept-alive connections stayed open until it was killed at the end of its grace period of ${getGraceSeconds(workload)} s`,
+      text: `${describeContainer(workload, kill.pod, kill.container)} had closed its port, but kept-alive connections stayed open until it was killed at the end of its grace period of ${getGraceSeconds(workload)} s`,
       hypotheses: [{ ...extendGrace(workload), proves: "grace-period-too-short" }],
       advice: CLOSE_ADVICE,
     }));
@@ -356,12 +355,35 @@ export const requestsCutOff = defineDiagnosis({
 });
 
 /**
- * Returns whether a request may have raced with the closing of its connection. If the pod itself
- * has responded with an error, it wasn't closing the connection.
+ * Detects servers that keep their connections after SIGTERM, but no longer serve them: they reject
+ * requests with 503, or have already closed what the requests need, such as a database's pool.
  */
-const mayBeRace = ({ failure, connection }: Match): boolean =>
-  connection.startMs < failure.startMs &&
-  (connection.client !== undefined || !failure.error?.startsWith("HTTP "));
+export const errorsAfterSigterm = defineDiagnosis({
+  name: "errors-after-sigterm",
+  explain: (evidence, all) =>
+    explainEach(isGraceful(evidence.scenario) ? evidence.workloads : [], (workload) => {
+      const hookMs = 1000 * Math.min(...listContainers(workload).map(getSleepSeconds));
+      const shutdowns = workload.pods.map(({ name, termination }) => {
+        const { sinceMs = Infinity, goneMs = evidence.endMs, hasHookFailed } = termination ?? {};
+        const fromMs = sinceMs + (hasHookFailed ? 0 : hookMs);
+        const candidates = all.filter((failure) => hasResponse(failure) || isTimeout(failure));
+        return { name, fromMs, failures: selectOverlapping(candidates, { fromMs, toMs: goneMs }) };
+      });
+      const failures = [...new Set(shutdowns.flatMap((shutdown) => shutdown.failures))];
+      const shown = shutdowns.find((shutdown) => shutdown.failures.length > 0);
+      const last = shown?.failures.at(-1);
+      if (!shown || !last || failures.length < MIN_ERRORS) return undefined;
+
+      const hooks = hookMs < PROXY_SYNC_MS ? delayShutdown(workload, listContainers(workload)) : [];
+      return {
+        workload: workload.id,
+        failures,
+        text: `they failed with "${last.error}" while ${shown.name} shut down, until ${formatSeconds(last.endMs - shown.fromMs)} after its SIGTERM`,
+        hypotheses: hooks.map((each) => ({ ...each, proves: "no-prestop" })),
+        advice: `The server must serve every request that it still gets, and only then close its pools and clients. ${CLOSE_ADVICE}`,
+      };
+    }),
+});
 
 /**
  * Detects requests that were sent just as an idle connection closed. HTTP/1.1 can't avoid this race
@@ -372,7 +394,9 @@ export const idleConnectionClosed = defineDiagnosis({
   isUnavoidable: true,
   explain: (evidence, failures) =>
     explainEach(evidence.workloads, (workload) => {
-      const all = matchShutdowns(evidence, workload, failures).filter(mayBeRace);
+      const all = matchShutdowns(evidence, workload, failures).filter(
+        ({ failure, connection }) => connection.startMs < failure.startMs,
+      );
       const matches = [...Map.groupBy(all, ({ connection }) => connection.server).values()]
         .filter(({ length }) => length <= MAX_RACES_PER_POD)
         .flat();

@@ -1,17 +1,40 @@
-import { findContainer } from "../model/application.ts";
+// What goes wrong when a pod gets requests before it can serve them.
+import type { Sample } from "@flotilla/chaos-runner";
+import { findBackends, findContainer, listContainers } from "../model/application.ts";
 import type { ConnectionRecord, Period } from "../model/records.ts";
-import { defineDiagnosis, explainEach } from "./diagnosis.ts";
+import { isGraceful } from "../model/scenario.ts";
+import {
+  defineDiagnosis,
+  type Evidence,
+  explainEach,
+  type Hypothesis,
+  type ObservedWorkload,
+} from "./diagnosis.ts";
 import {
   formatSeconds,
+  hasResponse,
+  isReadyAt,
   isTerminatingAt,
+  isTimeout,
   listConnectionsTo,
   listFailures,
   matchAttempts,
   PROXY_SYNC_MS,
+  selectOverlapping,
   selectWorstPod,
   TOLERANCE_MS,
+  takeBurst,
 } from "./evidence.ts";
-import { addReadinessProbe } from "./patches.ts";
+import {
+  addReadinessProbe,
+  getSleepSeconds,
+  patchContainer,
+  patchService,
+  setStartupProbe,
+} from "./patches.ts";
+
+/** Fewer failures than this may follow a pod's start by chance. */
+const MIN_BURST = 3;
 
 /**
  * Returns whether a connection may have arrived before a ready period, because kube-proxy still had
@@ -78,6 +101,145 @@ export const noReadinessProbe = defineDiagnosis({
         isObserved: true,
         text: `${text}, because its readiness probe doesn't check that`,
         advice: `The readiness probe must fail until port ${port} serves requests.`,
+        hypotheses: [
+          {
+            change: `a startup probe of port ${port}`,
+            advice: `Add a startup probe of port ${port}, or let the readiness probe check that port.`,
+            patches: [setStartupProbe(workload, container, { tcpSocket: { port } })],
+          },
+        ],
       };
     }),
+});
+
+/** With `publishNotReadyAddresses`, a Service sends requests to pods that start or terminate. */
+export const unreadyPodsPublished = defineDiagnosis({
+  name: "unready-pods-published",
+  explain: (evidence, all) =>
+    explainEach(evidence.workloads, (workload) => {
+      const services = workload.services.filter(({ spec }) => spec?.publishNotReadyAddresses);
+      const misdirected = listConnectionsTo(evidence, workload).filter(
+        ({ server, startMs, isToService }) =>
+          isToService &&
+          !isReadyAt(server, startMs + TOLERANCE_MS) &&
+          !isReadyAt(server, startMs - PROXY_SYNC_MS),
+      );
+      const matches = matchAttempts(all, misdirected);
+      const pod = selectWorstPod(matches)[0]?.connection.server;
+      if (services.length === 0 || !pod) return undefined;
+
+      const names = services.map(({ metadata }) => metadata.name);
+      return {
+        workload: workload.id,
+        failures: listFailures(matches),
+        isObserved: true,
+        text: `the Service ${names.join(" or ")} sent connections to ${pod.name} while it wasn't ready, because of publishNotReadyAddresses`,
+        hypotheses: [
+          {
+            change: "publishNotReadyAddresses: false",
+            advice:
+              "Remove publishNotReadyAddresses. If the pods need it to find each other, give them a headless Service of their own.",
+            patches: names.map((name) =>
+              patchService(workload, name, { publishNotReadyAddresses: false }),
+            ),
+          },
+        ],
+      };
+    }),
+});
+
+/** Proposes probes that keep a pod from being ready for as long as it has failed requests. */
+function delayReadiness(
+  workload: ObservedWorkload,
+  { port, durationMs }: { port: number; durationMs: number },
+  { load }: Evidence,
+): Hypothesis[] {
+  const container = findContainer(workload, port);
+  if (!container) return [];
+
+  // Headers may hold credentials, which don't belong in a patch.
+  const paths = load
+    .filter(({ backend }) => findBackends([workload], backend).length > 0)
+    .filter(({ method = "GET", headers = {} }) => method === "GET" && !Object.keys(headers)[0])
+    .map(({ path }) => path);
+  const probes = paths.slice(0, 1).map((path) => ({
+    change: `a startup probe of ${path}`,
+    advice: `Let a probe request something that only works once the application does. A startup probe of ${path} does that.`,
+    patches: [setStartupProbe(workload, container, { httpGet: { path, port } })],
+  }));
+
+  const initialDelaySeconds = Math.ceil((2 * durationMs) / 1000) + 2;
+  const readinessProbe = {
+    ...(!container.readinessProbe && { tcpSocket: { port } }),
+    initialDelaySeconds,
+  };
+  const delay = {
+    change: `a readiness probe that waits ${initialDelaySeconds} s`,
+    advice: `Let the readiness probe fail until the application works, or at least wait with initialDelaySeconds: ${initialDelaySeconds}.`,
+    patches: [patchContainer(workload, container, { readinessProbe })],
+  };
+  return [...probes, delay];
+}
+
+/**
+ * Returns whether a failure began while no pod of the workload had had its SIGTERM. In a rollout, an
+ * old pod is deleted as soon as a new one is ready, so only its preStop hook tells the two apart.
+ */
+function precedesShutdowns(workload: ObservedWorkload, failure: Sample): boolean {
+  const hookMs = 1000 * Math.min(...listContainers(workload).map(getSleepSeconds));
+  const atMs = isTimeout(failure) ? failure.startMs : failure.endMs;
+  return workload.pods.every(({ termination }) => {
+    const { sinceMs = Infinity, goneMs = Infinity, hasHookFailed } = termination ?? {};
+    return atMs < sinceMs + (hasHookFailed ? 0 : hookMs) - TOLERANCE_MS || atMs > goneMs;
+  });
+}
+
+/**
+ * Detects pods that are ready once they listen, but only work later: the server binds its port
+ * before it loads the application, or a proxy in the pod starts before what is behind it.
+ */
+export const readyTooEarly = defineDiagnosis({
+  name: "ready-too-early",
+  explain(evidence, all) {
+    const { scenario, workloads, startMs, hasRecovered } = evidence;
+    if (!hasRecovered || !(isGraceful(scenario) || scenario.type === "crash")) return [];
+    const candidates = all.filter((failure) => hasResponse(failure) || isTimeout(failure));
+
+    return explainEach(workloads, (workload) => {
+      const connections = listConnectionsTo(evidence, workload);
+      const starts = workload.pods
+        .flatMap((pod) => pod.readyPeriods.map(({ fromMs }) => ({ pod, fromMs })))
+        .filter(({ fromMs }) => fromMs >= startMs)
+        .map(({ pod, fromMs }) => {
+          const first = connections.find(
+            (each) =>
+              each.server === pod && each.isAccepted && each.startMs >= fromMs - TOLERANCE_MS,
+          );
+          const firstMs = first?.startMs ?? Infinity;
+          const burst = takeBurst(
+            selectOverlapping(candidates, { fromMs: firstMs, toMs: Infinity }).filter(
+              (failure) => failure.startMs >= fromMs - TOLERANCE_MS,
+            ),
+          );
+          const isPrompt =
+            burst[0] !== undefined && burst[0].startMs <= firstMs + PROXY_SYNC_MS / 2;
+          return { pod, fromMs, port: first?.port ?? 0, burst: isPrompt ? burst : [] };
+        });
+
+      const shown = starts.find(
+        ({ burst }) => burst.length >= MIN_BURST && precedesShutdowns(workload, burst[0] as Sample),
+      );
+      const last = shown?.burst.at(-1);
+      if (!shown || !last) return undefined;
+
+      const { pod, port, fromMs } = shown;
+      const durationMs = last.startMs - Math.max(pod.createdMs, startMs);
+      return {
+        workload: workload.id,
+        failures: [...new Set(starts.flatMap(({ burst }) => burst))],
+        text: `they failed with "${last.error}" from the first connection to ${pod.name} until ${formatSeconds(last.startMs - fromMs)} after it had become ready`,
+        hypotheses: delayReadiness(workload, { port, durationMs }, evidence),
+      };
+    });
+  },
 });

@@ -2,8 +2,9 @@
 import { findServingContainer, listContainers } from "../model/application.ts";
 import { isGraceful } from "../model/scenario.ts";
 import { defineDiagnosis, type Evidence, type Hypothesis } from "./diagnosis.ts";
-import { findTarget, formatSeconds, isReadyAt, listConnectionsTo } from "./evidence.ts";
+import { findTarget, formatSeconds, listConnectionsTo } from "./evidence.ts";
 import { addReadinessProbe, delayShutdown } from "./patches.ts";
+import { explainsStuckPods, listStuckPods } from "./restarts.ts";
 
 function listRemedies(evidence: Evidence): Hypothesis[] {
   const workload = findTarget(evidence);
@@ -36,13 +37,13 @@ export const unknown = defineDiagnosis({
     }
 
     if (!hasRecovered && blocked.length === 0) {
-      const unready = workloads
-        .flatMap(({ pods }) => pods)
-        .filter((pod) => !pod.termination && !pod.obstacle && !isReadyAt(pod, endMs))
-        .map(({ name }) => name);
+      const unready = workloads.flatMap((workload) => listStuckPods(evidence, workload));
+      if (!first && explainsStuckPods(evidence)) return [];
+      const probe = unready.find(({ readinessFailure }) => readinessFailure)?.readinessFailure;
       const waited = `${formatSeconds(endMs - faultEndMs)} after it ended`;
       if (unready.length > 0) {
-        facts.push(`${unready.join(", ")} wasn't ready ${waited}`);
+        const names = unready.map(({ name }) => name).join(", ");
+        facts.push(`${names} wasn't ready ${waited}${probe ? ` (${probe.split("\n")[0]})` : ""}`);
       } else if (first) {
         facts.push(`requests still failed ${waited}`);
       }

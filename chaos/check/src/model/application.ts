@@ -76,6 +76,8 @@ export interface Request extends Pick<HttpTarget, "method" | "headers" | "body">
 export interface Call {
   from: string;
   to: string;
+  /** Whether the caller connects to the addresses of pods, as it does with a headless Service. */
+  isDirect?: boolean;
 }
 
 /** The result of the control run, which has no fault. */

@@ -15,6 +15,8 @@ export interface ContainerExit {
   /** When the container exited, according to the pod's status, which rounds down to a second. */
   finishedMs: number;
   atMs: number;
+  /** The line of its log that most likely says why. Only some exits have one. */
+  logLine?: string | undefined;
 }
 
 /** Why a pod can't start, with the message of the scheduler or the attach-detach controller. */
@@ -40,9 +42,13 @@ export interface PodRecord {
   exits: ContainerExit[];
   /** When the kubelet began to stop a container whose liveness probe had failed. */
   livenessKills: { container: string; atMs: number }[];
+  /** The kubelet's message about the last failure of a readiness probe. */
+  readinessFailure?: string;
   termination?: {
     sinceMs: number;
     gracePeriodMs: number;
+    /** Whether a preStop hook has failed, after which the kubelet sends SIGTERM at once. */
+    hasHookFailed?: boolean;
     /** When the pod was first seen without a listening TCP port. */
     portClosedMs?: number;
     /** When the pod's object was removed. */

@@ -154,10 +154,13 @@ export class Recorder {
     }
 
     const statuses = status?.containerStatuses ?? [];
-    for (const { name: container, state, lastState } of statuses) {
+    for (const containerStatus of [...(status?.initContainerStatuses ?? []), ...statuses]) {
+      const { name: container, state, lastState } = containerStatus;
       for (const terminated of [lastState?.terminated, state?.terminated]) {
         const { containerID, exitCode = 0, reason, finishedAt = "" } = terminated ?? {};
         if (!containerID || exited.has(containerID)) continue;
+        // An init container is meant to exit.
+        if (!statuses.includes(containerStatus) && (exitCode === 0 || record.termination)) continue;
         exited.add(containerID);
         const finishedMs = Date.parse(finishedAt) - clock.now() + atMs || atMs;
         record.exits.push({ container, exitCode, reason, finishedMs, atMs });
@@ -180,6 +183,10 @@ export class Recorder {
 
     const container = reason === "Killing" && LIVENESS_KILL.exec(message)?.[1];
     if (container) record?.livenessKills.push({ container, atMs });
+    if (record?.termination && reason === "FailedPreStopHook") {
+      record.termination.hasHookFailed = true;
+    }
+    if (record && message.startsWith("Readiness probe failed")) record.readinessFailure = message;
     if (record?.readyPeriods.length === 0 && message.startsWith("Multi-Attach error")) {
       record.obstacle = { reason: "MultiAttach", message };
     }

@@ -14,6 +14,7 @@ import {
   type Behavior,
   findServingContainer,
   isBuiltIn,
+  isStandIn,
   listContainers,
   type Placement,
   placeNamespace,
@@ -109,6 +110,8 @@ interface Step {
   /** How long a fault lasts, or how long an operation may take. */
   durationMs: number;
   hasDeadline: boolean;
+  /** An instantaneous fault that follows. */
+  next?: FaultTemplate;
 }
 
 function buildStep(input: ExperimentInput): Step {
@@ -130,6 +133,8 @@ function buildStep(input: ExperimentInput): Step {
   };
   const operationMs = getOperationMs(target ? [target] : workloads, behavior);
   const timeout = toSeconds(operationMs);
+  // Without a grace period, a StatefulSet's new pod would run next to the old one.
+  const deletePods = buildTemplate("pod-kill", "pods", { mode: "all", selector, gracePeriod: 1 });
 
   switch (scenario.type) {
     case "rollout":
@@ -160,7 +165,13 @@ function buildStep(input: ExperimentInput): Step {
         .flatMap(listContainers)
         .map(({ livenessProbe }) => getReactionMs(livenessProbe));
       const durationMs = Math.min(MAX_OUTAGE_MS, Math.max(OUTAGE_MS, ...reactions));
-      return lasting(buildTemplate("down", "pods", { mode: "all", selector }), durationMs);
+      const step = lasting(buildTemplate("down", "pods", { mode: "all", selector }), durationMs);
+
+      // Pods usually come back from an outage with other addresses. That only matters to callers
+      // that know them, and it would cost a stand-in its data.
+      const isDirect = behavior.calls.some((call) => call.isDirect && call.to === target?.id);
+      const isReplaced = isDirect && target && isBuiltIn(target) && !isStandIn(target);
+      return isReplaced ? { ...step, next: deletePods } : step;
     }
 
     case "dependency-slow": {
@@ -180,8 +191,7 @@ function buildStep(input: ExperimentInput): Step {
       return lasting(buildTemplate("dns", "pods", { mode: "all", selector }), OUTAGE_MS);
 
     case "cold-start":
-      // Without a grace period, a StatefulSet's new pod would run next to the old one.
-      return once(buildTemplate("pod-kill", "pods", { mode: "all", selector, gracePeriod: 1 }));
+      return once(deletePods);
 
     case "power-failure": {
       assert(lostNode, "a node was chosen");
@@ -202,7 +212,7 @@ function selectReady(workload: Workload) {
 /** Returns the text of the experiment's file. */
 export function writeScenario(input: ExperimentInput): string {
   const { scenario, workloads, behavior, config, placement } = input;
-  const { template, durationMs, hasDeadline } = buildStep(input);
+  const { template, durationMs, hasDeadline, next } = buildStep(input);
   const { timeout, failedRequests } = config.limits;
   const recoveryMs = getRecoveryMs(config, behavior);
 
@@ -222,7 +232,7 @@ export function writeScenario(input: ExperimentInput): string {
     proxyMode: "nftables",
     steadyState,
     load,
-    faults: workflow(hasDeadline ? toSeconds(durationMs) : "", template),
+    faults: workflow(hasDeadline ? toSeconds(durationMs) : "", template, next),
     recoveryTimeout: toSeconds(recoveryMs),
     expect: {
       recovery: toSeconds(durationMs + recoveryMs),

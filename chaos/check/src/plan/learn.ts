@@ -182,10 +182,12 @@ function listCalls({ placement, workloads }: Copy, recorder: Recorder): Call[] {
     workloads.find((workload) => isPlacedAs(workload, placement, pod?.owner))?.id;
 
   const calls = new Map<string, Call>();
-  for (const { client, server, isAccepted } of recorder.listConnections(0)) {
+  for (const { client, server, isAccepted, isToService } of recorder.listConnections(0)) {
     const from = findId(client);
     const to = findId(server);
-    if (isAccepted && from && to && from !== to) calls.set(`${from} ${to}`, { from, to });
+    if (!isAccepted || !from || !to || from === to) continue;
+    const key = `${from} ${to}`;
+    calls.set(key, { from, to, isDirect: !isToService || calls.get(key)?.isDirect });
   }
   return [...calls].sort(([a], [b]) => a.localeCompare(b, "en")).map(([, call]) => call);
 }

@@ -131,6 +131,21 @@ test("every scenario is a valid experiment that needs no access to the host", as
   }
 });
 
+test("a dependency whose callers know its addresses comes back with new ones", () => {
+  const listFaults = (isDirect: boolean) => {
+    const text = writeScenario({
+      scenario: { name: "down", type: "dependency-down", title: "an outage", target: "db" },
+      workloads,
+      behavior: { ...behavior, calls: [{ from: "web", to: "db", isDirect }] },
+      config: readConfig(undefined, []),
+      placement: AS_WRITTEN,
+    });
+    return JSON.stringify(readExperiment(text, "down").spec.faults);
+  };
+  assert.match(listFaults(true), /pod-kill/);
+  assert.doesNotMatch(listFaults(false), /pod-kill/);
+});
+
 test("a scenario hits the container that serves, and spares a canary", () => {
   const containers = [
     { name: "proxy" },

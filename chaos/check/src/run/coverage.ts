@@ -48,16 +48,15 @@ function listShallowRequests({ workloads, behavior: { requests } }: CoverageInpu
 
   const gaps: Gap[] = [];
   for (const request of requests.filter(({ shallow }) => shallow)) {
-    const workload = findBackends(workloads, request.backend).find(
-      (each) => !covered.includes(each),
-    );
-    if (!workload) continue;
-    covered.push(workload);
-    const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a header that logs it in.`;
-    gaps.push({
-      ...ofWorkload(workload.id, text),
-      ...(deep.length === 0 && { weakens: () => true }),
-    });
+    for (const workload of findBackends(workloads, request.backend)) {
+      if (covered.includes(workload)) continue;
+      covered.push(workload);
+      const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a header that logs it in.`;
+      gaps.push({
+        ...ofWorkload(workload.id, text),
+        ...(deep.length === 0 && { weakens: () => true }),
+      });
+    }
   }
   return gaps;
 }
@@ -112,6 +111,22 @@ function listRollouts({ workloads, upgradeHooks }: CoverageInput): Gap[] {
   return gaps;
 }
 
+/** A StatefulSet waits forever for a pod that isn't ready (kubernetes/kubernetes#67250). */
+function listRollbacks({ workloads, results }: CoverageInput): Gap[] {
+  const isOrdered = ({ kind, object: { spec } }: Workload) =>
+    kind === "StatefulSet" &&
+    !("podManagementPolicy" in spec && spec.podManagementPolicy === "Parallel");
+  const wasUndone = ({ id }: Workload) =>
+    results.some(({ scenario }) => scenario.type === "broken-rollout" && scenario.target === id);
+
+  return workloads
+    .filter((workload) => isOrdered(workload) && wasUndone(workload))
+    .map(({ id }) => ({
+      workload: id,
+      text: `A rollback of ${id} without help: with podManagementPolicy: OrderedReady, a StatefulSet doesn't replace a broken pod. The check deleted that pod, as you would have to.`,
+    }));
+}
+
 function listIdleTraffic({ behavior: { webSockets, idlePorts } }: CoverageInput): Gap[] {
   return [
     ...webSockets.map(({ workload, path }) =>
@@ -152,6 +167,7 @@ export function listGaps(input: CoverageInput, { accept }: Pick<CheckConfig, "ac
     listUnreached,
     listIdleTraffic,
     listRollouts,
+    listRollbacks,
     listSkipped,
   ].flatMap((list) => list(input));
   return gaps.map((gap) => {

@@ -4,10 +4,11 @@ import type { Deployment } from "@flotilla/api";
 import type { Hypothesis } from "../diagnoses/diagnosis.ts";
 import type { Cause, CauseName } from "../diagnoses/index.ts";
 import { patchWorkload } from "../diagnoses/patches.ts";
+import { readConfig } from "../input/config.ts";
 import { formatTitle, getAdvice, listPatchFiles } from "../report/report.ts";
 import { createWorkload, fail } from "../testing/fixtures.ts";
 import { testHypotheses } from "./prove.ts";
-import { listFindings, type ScenarioResult } from "./result.ts";
+import { acceptConclusions, decideVerdict, listFindings, type ScenarioResult } from "./result.ts";
 
 const web = createWorkload("web");
 const scenario = { name: "rollout-web", type: "rollout", title: "a rollout" } as const;
@@ -116,4 +117,24 @@ test("a patch isn't handed out if it breaks something, or the run has no verdict
     const [[title, , files] = []] = await prove([flaw], () => rerun);
     assert.deepEqual([/proved/.test(String(title)), files], [false, 0]);
   }
+});
+
+test("a finding is accepted by the cause that its trial has shown", async () => {
+  const results = [
+    result(cause("unknown", { hypotheses: [scaleTo(3, { proves: "no-prestop" })] })),
+  ];
+  const findings = listFindings(results);
+  await testHypotheses(findings, [scenario], [web.object], {
+    onRound() {},
+    rerun: async () => [result()],
+  });
+
+  const config = readConfig(undefined, []);
+  acceptConclusions(findings, results, config);
+  assert.equal(decideVerdict(results, findings), "failed");
+  acceptConclusions(findings, results, {
+    ...config,
+    accept: [{ cause: "no-prestop", reason: "no" }],
+  });
+  assert.equal(decideVerdict(results, findings), "passed");
 });

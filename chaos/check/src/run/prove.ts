@@ -44,84 +44,89 @@ const isAffected = ({ scenarios, cause }: Finding, { name, type, target }: Scena
 
 const isOpen = (finding: Finding): boolean => !finding.cause.accepted && !findHelpfulTrial(finding);
 
-/**
- * Judges a patch. It has helped if its finding is gone from all affected scenarios, and no
- * unexplained failure or blocked operation is new or worse.
- */
-function judge(
+type Objection = Pick<Trial, "outcome" | "problem">;
+
+const ineffective = (problem: string | undefined): Objection => ({
+  outcome: "ineffective",
+  problem,
+});
+
+const findKnown = (known: readonly Finding[], cause: Cause, { scenario }: ScenarioResult) =>
+  known.find(({ id }) => id === identifyCause(cause, scenario));
+
+/** Objects if a scenario still shows the finding. */
+function findRemainder(finding: Finding, result: ScenarioResult): Objection | undefined {
+  const remaining = listFlaws(result).find((cause) => findKnown([finding], cause, result));
+  if (!remaining) return undefined;
+  const { name } = result.scenario;
+  const { length } = remaining.failures;
+  return ineffective(
+    length > 0 ? `${length} requests still failed that way in ${name}` : `${name} still showed it`,
+  );
+}
+
+/** Objects if a scenario has no verdict, or an unexplained or blocking failure that is new or worse. */
+function findHarm(
+  finding: Finding,
+  known: readonly Finding[],
+  result: ScenarioResult,
+): Objection | undefined {
+  const { name } = result.scenario;
+  if (result.hasFailedToStart) return ineffective(result.remark);
+  const wasDownAnyway = known.some(
+    (each) => each !== finding && each.result.isDown && each.scenarios.includes(name),
+  );
+  if (result.isDown && !wasDownAnyway) {
+    return ineffective(`the application didn't recover from ${name}`);
+  }
+  if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
+    return { outcome: "undecided", problem: `${name} was inconclusive: ${result.remark}` };
+  }
+
+  const harm = listFlaws(result).find((cause) => {
+    const before = findKnown(known, cause, result);
+    if (cause.failures.length === 0) return !before && (isVague(cause) || cause.isBlocking);
+    const tolerated = Math.max(
+      before?.cause.failures.length ?? 0,
+      MAX_REMAINDER * finding.cause.failures.length,
+    );
+    return isVague(cause) && cause.failures.length > tolerated;
+  });
+  return harm && ineffective(`in ${name}, ${harm.text}`);
+}
+
+/** Objects if as many requests fail as before, and only their cause has another name. */
+function findReplacement(
   { finding, hypothesis }: Attempt,
+  known: readonly Finding[],
+  after: ScenarioResult,
+): Objection | undefined {
+  // A patch with side effects is expected to reveal other flaws, as a second replica does.
+  if (hypothesis.caveat) return undefined;
+  const { length } = listFlaws(after)
+    .filter((cause) => !findKnown(known, cause, after))
+    .flatMap(({ failures }) => failures);
+  const { length: before } = finding.cause.failures;
+  return before > 0 && length >= before
+    ? ineffective(`${length} requests failed in another way instead`)
+    : undefined;
+}
+
+/** Judges a patch. It has helped if none of the affected scenarios gives a reason to object. */
+function judge(
+  attempt: Attempt,
   known: readonly Finding[],
   results: readonly ScenarioResult[],
 ): Trial {
+  const { finding, hypothesis } = attempt;
   const affected = results.filter(({ scenario }) => isAffected(finding, scenario));
   const after = affected.find(({ scenario }) => scenario === finding.result.scenario);
-  const trial = { hypothesis, after };
-
-  for (const result of affected) {
-    const { name } = result.scenario;
-    const remaining = listFlaws(result).find(
-      (cause) => identifyCause(cause, result.scenario) === finding.id,
-    );
-    if (remaining) {
-      const { length } = remaining.failures;
-      const problem =
-        length > 0
-          ? `${length} requests still failed that way in ${name}`
-          : `${name} still showed it`;
-      return { ...trial, outcome: "ineffective", problem };
-    }
-  }
-
-  for (const result of affected) {
-    const { name } = result.scenario;
-    if (result.hasFailedToStart) {
-      return { ...trial, outcome: "ineffective", problem: result.remark };
-    }
-    if (
-      result.isDown &&
-      !known.some((each) => each !== finding && each.result.isDown && each.scenarios.includes(name))
-    ) {
-      return {
-        ...trial,
-        outcome: "ineffective",
-        problem: `the application didn't recover from ${name}`,
-      };
-    }
-    if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
-      return {
-        ...trial,
-        outcome: "undecided",
-        problem: `${name} was inconclusive: ${result.remark}`,
-      };
-    }
-
-    const harm = listFlaws(result).find((cause) => {
-      const before = known.find(({ id }) => id === identifyCause(cause, result.scenario));
-      if (cause.failures.length === 0) return !before && (isVague(cause) || cause.isBlocking);
-      const tolerated = Math.max(
-        before?.cause.failures.length ?? 0,
-        MAX_REMAINDER * finding.cause.failures.length,
-      );
-      return isVague(cause) && cause.failures.length > tolerated;
-    });
-    if (harm) return { ...trial, outcome: "ineffective", problem: `in ${name}, ${harm.text}` };
-  }
-
-  // A patch with side effects is expected to reveal other flaws, as a second replica does.
-  const isNew = (cause: Cause) =>
-    after && !known.some(({ id }) => id === identifyCause(cause, after.scenario));
-  const others = listFlaws(after ?? { causes: [] })
-    .filter(isNew)
-    .flatMap(({ failures }) => failures);
-  const { length: before } = finding.cause.failures;
-  if (before > 0 && others.length >= before && !hypothesis.caveat) {
-    return {
-      ...trial,
-      outcome: "ineffective",
-      problem: `${others.length} requests failed in another way instead`,
-    };
-  }
-  return { ...trial, outcome: "helped" };
+  const objection = [
+    ...affected.map((result) => findRemainder(finding, result)),
+    ...affected.map((result) => findHarm(finding, known, result)),
+    after && findReplacement(attempt, known, after),
+  ].find((each) => each !== undefined);
+  return { hypothesis, after, outcome: "helped", ...objection };
 }
 
 /**

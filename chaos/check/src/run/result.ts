@@ -110,18 +110,47 @@ export const listFlaws = ({ causes }: Pick<ScenarioResult, "causes">): JudgedCau
 export const listFindingIds = (result: ScenarioResult): string[] =>
   listFlaws(result).map((cause) => identifyCause(cause, result.scenario));
 
+const findAcceptance = (
+  { name, workload }: Pick<Cause, "name" | "workload">,
+  { accept }: CheckConfig,
+) => accept.find((each) => each.cause === name && (each.workload ?? workload) === workload);
+
+/**
+ * Accepts the findings whose trials have shown another cause that the user accepts. It changes the
+ * findings and the results.
+ */
+export function acceptConclusions(
+  findings: readonly Finding[],
+  results: readonly ScenarioResult[],
+  config: CheckConfig,
+): void {
+  for (const finding of findings.filter(({ cause }) => !cause.accepted)) {
+    const { reason } = findAcceptance({ ...finding.cause, ...conclude(finding) }, config) ?? {};
+    if (!reason) continue;
+    finding.cause.accepted = reason;
+
+    for (const result of results.filter((each) => listFindingIds(each).includes(finding.id))) {
+      const flaws = listFlaws(result);
+      for (const cause of flaws) {
+        if (identifyCause(cause, result.scenario) === finding.id) cause.accepted = reason;
+      }
+      if (result.verdict === "failed" && flaws.every(({ accepted }) => accepted)) {
+        result.verdict = result.isDown ? "inconclusive" : "passed";
+      }
+    }
+  }
+}
+
 /** Applies the user's limits and accepted findings. */
 export function judgeCauses(causes: readonly Cause[], config: CheckConfig): JudgedCause[] {
   const { failedRequests: limit } = config.limits;
-  const findAcceptance = ({ name, workload }: Cause) =>
-    config.accept.find((each) => each.cause === name && (each.workload ?? workload) === workload);
 
-  const counted = causes.filter((cause) => !cause.isUnavoidable && !findAcceptance(cause));
+  const counted = causes.filter((cause) => !cause.isUnavoidable && !findAcceptance(cause, config));
   const isWithinLimit = new Set(counted.flatMap(({ failures }) => failures)).size <= limit;
   return causes.map((cause) => {
     const isTolerated = isWithinLimit && cause.failures.length > 0 && counted.includes(cause);
     const tolerance = isTolerated ? `limits.failedRequests is ${limit}` : undefined;
-    return { ...cause, accepted: findAcceptance(cause)?.reason ?? tolerance };
+    return { ...cause, accepted: findAcceptance(cause, config)?.reason ?? tolerance };
   });
 }
 
@@ -157,7 +186,8 @@ export function decideVerdict(
   findings: readonly Finding[],
 ): ScenarioResult["verdict"] {
   const verdicts = results.map(({ verdict }) => verdict);
-  if (verdicts.includes("failed") || findings.some(findHelpfulTrial)) return "failed";
+  const isProved = (finding: Finding) => !finding.cause.accepted && findHelpfulTrial(finding);
+  if (verdicts.includes("failed") || findings.some(isProved)) return "failed";
   return verdicts.includes("inconclusive") || results.every(({ isPartial }) => isPartial)
     ? "inconclusive"
     : "passed";

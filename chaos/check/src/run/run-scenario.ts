@@ -1,7 +1,7 @@
 import type { Pod } from "@flotilla/api";
 import type { Experiment } from "@flotilla/chaos-experiment";
 import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
-import type { Outcome, Run } from "@flotilla/chaos-runner";
+import type { Outcome, RequestDeps, Run } from "@flotilla/chaos-runner";
 import { countedSamples, isFailure } from "@flotilla/chaos-runner";
 import { loadText } from "@flotilla/process";
 import type { Copy } from "../copies/copies.ts";
@@ -16,6 +16,7 @@ import {
   placeNamespace,
 } from "../model/application.ts";
 import type { Scenario } from "../model/scenario.ts";
+import { readExitLogs } from "../observe/exit-logs.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { writeScenario } from "../plan/experiment.ts";
 import { listPodRows } from "./pod-rows.ts";
@@ -27,6 +28,7 @@ export interface ScenarioDeps {
   config: CheckConfig;
   behavior: Behavior;
   recorder: Recorder;
+  readLog: RequestDeps["readLog"];
   /** The names of the running workers. */
   workers: readonly string[];
   /** Runs the experiment once. `text` is the experiment's file, as its report shows it. */
@@ -84,6 +86,7 @@ function collectEvidence(
 
   return {
     scenario,
+    load: behavior.requests,
     calls: behavior.calls,
     reached: behavior.reached,
     baseline: behavior.baseline,
@@ -187,6 +190,8 @@ export async function runScenario(
     requests: samples.length,
     failures,
   };
+  const observedPods = evidence.workloads.flatMap((workload) => workload.pods);
+  await readExitLogs(observedPods, evidence.startMs, deps.readLog);
   const causes = judgeCauses(diagnose(evidence), config);
   const result = {
     ...emptyResult,

@@ -104,6 +104,13 @@ export function createEvidence(
   return {
     scenario: { name: type, type, title: `a ${type}`, target },
     workloads,
+    load: [
+      {
+        route: { kind: "Service" },
+        backend: { namespace: "shop", name: "web", port: 80 },
+        path: "/cart",
+      },
+    ],
     calls: [{ from: "web", to: "api" }],
     reached: ["web", "api"],
     connections: [],

@@ -10,10 +10,15 @@ export const writeExperiment = (name: string, spec: object): string =>
   );
 
 /**
- * Builds a workflow with a single fault.
+ * Builds a workflow with one fault, or with two in turn.
  * @param duration "" for an instantaneous fault
+ * @param next an instantaneous fault that follows
  */
-export const workflow = (duration: string, { templateType, ...fields }: FaultTemplate) => ({
-  entry: "break",
-  templates: [{ name: "break", templateType, ...(duration && { deadline: duration }), ...fields }],
-});
+export function workflow(duration: string, first: FaultTemplate, next?: FaultTemplate) {
+  const { templateType, ...fields } = first;
+  const fault = { name: "break", templateType, ...(duration && { deadline: duration }), ...fields };
+  if (!next) return { entry: "break", templates: [fault] };
+
+  const both = { name: "both", templateType: "Serial", children: ["break", "then"] };
+  return { entry: "both", templates: [both, fault, { name: "then", ...next }] };
+}

@@ -34,7 +34,12 @@ export interface RequestDeps {
    */
   openTunnel: (address: string) => Promise<string>;
   /** Reads the log of a container, or its last 10 MiB. */
-  readLog: (namespace: string, pod: string, container: string) => Promise<string>;
+  readLog: (
+    namespace: string,
+    pod: string,
+    container: string,
+    options?: { previous: boolean },
+  ) => Promise<string>;
   /** Reads the log of a container with timestamps, until it ends or `signal` aborts. */
   streamLog: (request: LogRequest, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
   /** Environment of commands. */
