@@ -22,8 +22,11 @@ import {
 } from "./evidence.ts";
 import { NO_ACTION, patchContainer } from "./patches.ts";
 
-/** The minimum number of timeouts that indicates a flaw. A few may occur on a busy host. */
-const MIN_TIMEOUTS = 5;
+/**
+ * The numbers of timeouts that suggest and that show a flaw. With a small pool, only a few requests
+ * get a connection on which they can hang.
+ */
+const MIN_TIMEOUTS = { suspected: 2, observed: 5 };
 /** The number of requests that shows that a workload serves without a dependency. */
 const MIN_SERVED = 10;
 
@@ -282,7 +285,9 @@ export const noClientTimeout = defineDiagnosis({
     const timeouts = failures.filter(
       (each) => isTimeout(each) && (evidence.hasRecovered || each.startMs <= evidence.faultEndMs),
     );
-    if (!target || !removesDependency(scenario) || timeouts.length < MIN_TIMEOUTS) return [];
+    if (!target || !removesDependency(scenario) || timeouts.length < MIN_TIMEOUTS.suspected) {
+      return [];
+    }
 
     const callers = listCallers(evidence, target.id).filter(({ id }) => reached.includes(id));
     const names = callers.map(({ id }) => id).join(" or ");
@@ -290,9 +295,9 @@ export const noClientTimeout = defineDiagnosis({
     return callers.slice(0, 1).map(({ id }) => ({
       workload: id,
       failures: timeouts,
-      isObserved: callers.length === 1,
+      isObserved: callers.length === 1 && timeouts.length >= MIN_TIMEOUTS.observed,
       text: `${names} kept them waiting for more than ${limit} while ${describeOutage(evidence)}`,
-      advice: `The code must give its calls to ${target.id} a timeout of less than ${limit}. If your users wait longer, raise limits.timeout.`,
+      advice: `The code must give its calls to ${target.id} a timeout of less than ${limit}, retries and queues included, and respond when a call fails. If your users wait longer, raise limits.timeout.`,
     }));
   },
 });

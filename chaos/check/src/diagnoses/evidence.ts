@@ -3,6 +3,7 @@ import type { Sample } from "@flotilla/chaos-runner";
 import { classifyFailure, listContainers, type Workload } from "../model/application.ts";
 import type { ConnectionRecord, ContainerExit, Period, PodRecord } from "../model/records.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
+import { getSleepSeconds } from "./patches.ts";
 
 /**
  * How far apart two times may be and still match. Requests, connections and pods are observed by
@@ -134,3 +135,10 @@ export const listFailures = (matches: readonly Match[]): Sample[] =>
 
 export const isRollout = ({ scenario }: Evidence): boolean =>
   scenario.type === "rollout" || scenario.type === "broken-rollout";
+
+/** Returns the time from a pod's first SIGTERM until it is gone. It is empty if the pod stays. */
+export function getShutdown(workload: ObservedWorkload, { termination }: PodRecord): Period {
+  const { sinceMs = Infinity, goneMs = Infinity, hasHookFailed } = termination ?? {};
+  const hookSeconds = Math.min(...listContainers(workload).map(getSleepSeconds));
+  return { fromMs: sinceMs + (hasHookFailed ? 0 : 1000 * hookSeconds), toMs: goneMs };
+}

@@ -178,6 +178,25 @@ describe("shutdown", () => {
     assert.deepEqual(summarize(evidence, [fail(9000, 5, "HTTP 502")]), ["unknown 1"]);
   });
 
+  test("a 502 for requests in progress at SIGTERM means that the server behind a proxy dropped them", () => {
+    const evidence = rollOut(deleted({ goneMs: 5000 }), {}, { container: SLEEPS });
+    const errors = [fail(3200, 900, "HTTP 502"), fail(3600, 500, "HTTP 502")];
+    diagnoseOne(evidence, errors, "requests-cut-off");
+  });
+
+  test("a caller that fails once for each closed connection to a database must test them", () => {
+    const pod = deleted();
+    const client = createPod("web-1");
+    const api = createWorkload("api", { pods: [pod], service: { ports: [{ port: 5432 }] } });
+    const connections = [1, 2, 3].map(() => closeAt(pod, 4000, client));
+    const workloads = [api, createWorkload("web", { pods: [client] })];
+    const evidence = createEvidence("rollout", "api", workloads, { connections, reached: [] });
+
+    const errors = failBetween(4000, 4200, "HTTP 500");
+    assert.equal(diagnoseOne(evidence, errors, "stale-connections").workload, "web");
+    assert.doesNotMatch(summarize(evidence, failBetween(4000, 9000, "HTTP 500")).join(), /stale/);
+  });
+
   test("a caller that keeps connecting to a pod that is gone has stale addresses", () => {
     const pod = deleted({ goneMs: 4500 });
     const client = createPod("front-1");

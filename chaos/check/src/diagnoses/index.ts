@@ -37,6 +37,7 @@ import {
   sigtermIgnored,
 } from "./shutdown.ts";
 import { staleAddresses } from "./stale-addresses.ts";
+import { staleConnections } from "./stale-connections.ts";
 import { noReadinessProbe, readyTooEarly, unreadyPodsPublished } from "./startup.ts";
 import { unknown } from "./unknown.ts";
 
@@ -78,6 +79,7 @@ const DIAGNOSES = [
   sigtermIgnored,
   noPreStop,
   containerExitsEarly,
+  staleConnections,
   keepAlivePinsPod,
   requestsCutOff,
   idleConnectionClosed,

@@ -20,6 +20,7 @@ import {
 import {
   describeContainer,
   formatSeconds,
+  getShutdown,
   hasResponse,
   isTerminatingAt,
   isTimeout,
@@ -331,25 +332,52 @@ export const keepAlivePinsPod = defineDiagnosis({
   },
 });
 
+const getAgeMs = ({ startMs, endMs }: Sample): number => endMs - startMs;
+
+/** Describes the requests whose connections a terminating pod has closed. */
+function findClosed(evidence: Evidence, workload: ObservedWorkload, all: readonly Sample[]) {
+  const matches = matchShutdowns(evidence, workload, all);
+  const pod = selectWorstPod(matches)[0]?.connection.server;
+  const failures = listFailures(matches);
+  const ages = failures.map(getAgeMs);
+  const count = (minMs: number) => ages.filter((ageMs) => ageMs > minMs).length;
+  if (!pod || (count(IN_PROGRESS_MS) < 2 && count(MAX_RACE_MS) === 0)) return undefined;
+  const text = `${pod.name} closed their connections as it shut down, up to ${formatSeconds(Math.max(...ages))} after they began`;
+  return { failures, text };
+}
+
+/**
+ * Describes the requests that a proxy in a terminating pod has answered with 502, because the server
+ * behind it dropped them. Connections within a pod aren't recorded, so only the times show that.
+ */
+function findDropped(workload: ObservedWorkload, all: readonly Sample[]) {
+  const errors = all.filter(({ error }) => error === "HTTP 502");
+  const shutdowns = workload.pods
+    .map((pod) => ({ pod, failures: selectOverlapping(errors, getShutdown(workload, pod)) }))
+    .filter(({ failures }) => failures.length > 0);
+  const failures = [...new Set(shutdowns.flatMap((shutdown) => shutdown.failures))];
+  const inProgress = failures.filter((failure) => getAgeMs(failure) > IN_PROGRESS_MS);
+  if (inProgress.length < Math.max(MIN_ERRORS, failures.length / 2)) return undefined;
+  const text = `they were in progress when ${shutdowns[0]?.pod.name} got SIGTERM, and a proxy responded with 502 in place of the server behind it`;
+  return { failures, text };
+}
+
 export const requestsCutOff = defineDiagnosis({
   name: "requests-cut-off",
-  explain: (evidence, failures) =>
+  explain: (evidence, all) =>
     explainEach(evidence.workloads, (workload) => {
-      const matches = matchShutdowns(evidence, workload, failures);
-      const ages = matches.map(({ failure }) => failure.endMs - failure.startMs);
-      const pod = selectWorstPod(matches)[0]?.connection.server;
-      const count = (minMs: number) => ages.filter((ageMs) => ageMs > minMs).length;
-      if (!pod || (count(IN_PROGRESS_MS) < 2 && count(MAX_RACE_MS) === 0)) return undefined;
+      const found = findClosed(evidence, workload, all) ?? findDropped(workload, all);
+      if (!found) return undefined;
       return {
         workload: workload.id,
-        failures: listFailures(matches),
-        text: `${pod.name} closed their connections as it shut down, up to ${formatSeconds(Math.max(...ages))} after they began`,
+        ...found,
         // Whether a hook is enough depends on whether the server keeps connections alive.
         hypotheses: delayShutdown(workload, listContainers(workload)).map((each) => ({
           ...each,
           proves: "no-prestop",
         })),
-        advice: "After SIGTERM, the code must finish the requests in progress before it exits.",
+        advice:
+          "After SIGTERM, the server must finish the requests in progress before it exits. Many only do that with a setting, or after another signal, as nginx and php-fpm do after SIGQUIT.",
       };
     }),
 });
@@ -362,23 +390,22 @@ export const errorsAfterSigterm = defineDiagnosis({
   name: "errors-after-sigterm",
   explain: (evidence, all) =>
     explainEach(isGraceful(evidence.scenario) ? evidence.workloads : [], (workload) => {
-      const hookMs = 1000 * Math.min(...listContainers(workload).map(getSleepSeconds));
-      const shutdowns = workload.pods.map(({ name, termination }) => {
-        const { sinceMs = Infinity, goneMs = evidence.endMs, hasHookFailed } = termination ?? {};
-        const fromMs = sinceMs + (hasHookFailed ? 0 : hookMs);
-        const candidates = all.filter((failure) => hasResponse(failure) || isTimeout(failure));
-        return { name, fromMs, failures: selectOverlapping(candidates, { fromMs, toMs: goneMs }) };
+      const candidates = all.filter((failure) => hasResponse(failure) || isTimeout(failure));
+      const shutdowns = workload.pods.map((pod) => {
+        const period = getShutdown(workload, pod);
+        return { pod, ...period, failures: selectOverlapping(candidates, period) };
       });
       const failures = [...new Set(shutdowns.flatMap((shutdown) => shutdown.failures))];
       const shown = shutdowns.find((shutdown) => shutdown.failures.length > 0);
       const last = shown?.failures.at(-1);
       if (!shown || !last || failures.length < MIN_ERRORS) return undefined;
 
+      const hookMs = shown.fromMs - (shown.pod.termination?.sinceMs ?? 0);
       const hooks = hookMs < PROXY_SYNC_MS ? delayShutdown(workload, listContainers(workload)) : [];
       return {
         workload: workload.id,
         failures,
-        text: `they failed with "${last.error}" while ${shown.name} shut down, until ${formatSeconds(last.endMs - shown.fromMs)} after its SIGTERM`,
+        text: `they failed with "${last.error}" while ${shown.pod.name} shut down, until ${formatSeconds(last.endMs - shown.fromMs)} after its SIGTERM`,
         hypotheses: hooks.map((each) => ({ ...each, proves: "no-prestop" })),
         advice: `The server must serve every request that it still gets, and only then close its pools and clients. ${CLOSE_ADVICE}`,
       };

@@ -64,7 +64,7 @@ export const staleAddresses = defineDiagnosis({
           failures,
           isObserved: true,
           text: `${last.client?.name} still connected to the address of ${last.server.name} ${formatSeconds(staleMs)} after that pod was deleted`,
-          advice: `${caller.id} must look up ${callee.id} again when its pods change. nginx only does that with a resolver, and a variable in proxy_pass or the parameter resolve.`,
+          advice: `${caller.id} must look up ${callee.id} again when its pods change. nginx needs a resolver and a variable in proxy_pass for that, HAProxy needs resolvers, and a JVM needs a short networkaddress.cache.ttl.`,
           hypotheses: [...addClusterIp(callee), ...outlast],
         };
       });

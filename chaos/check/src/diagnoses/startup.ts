@@ -1,6 +1,6 @@
 // What goes wrong when a pod gets requests before it can serve them.
 import type { Sample } from "@flotilla/chaos-runner";
-import { findBackends, findContainer, listContainers } from "../model/application.ts";
+import { findBackends, findContainer } from "../model/application.ts";
 import type { ConnectionRecord, Period } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
 import {
@@ -12,6 +12,7 @@ import {
 } from "./diagnosis.ts";
 import {
   formatSeconds,
+  getShutdown,
   hasResponse,
   isReadyAt,
   isTerminatingAt,
@@ -25,13 +26,7 @@ import {
   TOLERANCE_MS,
   takeBurst,
 } from "./evidence.ts";
-import {
-  addReadinessProbe,
-  getSleepSeconds,
-  patchContainer,
-  patchService,
-  setStartupProbe,
-} from "./patches.ts";
+import { addReadinessProbe, patchContainer, patchService, setStartupProbe } from "./patches.ts";
 
 /** Fewer failures than this may follow a pod's start by chance. */
 const MIN_BURST = 3;
@@ -186,12 +181,10 @@ function delayReadiness(
  * old pod is deleted as soon as a new one is ready, so only its preStop hook tells the two apart.
  */
 function precedesShutdowns(workload: ObservedWorkload, failure: Sample): boolean {
-  const hookMs = 1000 * Math.min(...listContainers(workload).map(getSleepSeconds));
   const atMs = isTimeout(failure) ? failure.startMs : failure.endMs;
-  return workload.pods.every(({ termination }) => {
-    const { sinceMs = Infinity, goneMs = Infinity, hasHookFailed } = termination ?? {};
-    return atMs < sinceMs + (hasHookFailed ? 0 : hookMs) - TOLERANCE_MS || atMs > goneMs;
-  });
+  return workload.pods
+    .map((pod) => getShutdown(workload, pod))
+    .every(({ fromMs, toMs }) => atMs < fromMs - TOLERANCE_MS || atMs > toMs);
 }
 
 /**

@@ -26,6 +26,8 @@ import { isGraceful, type Scenario } from "../model/scenario.ts";
 
 const MIN_RECOVERY_MS = 30_000;
 const OUTAGE_MS = 8000;
+/** A pod that moves to another node is rarely back sooner. Many clients give up after ten retries. */
+const MIN_DOWN_MS = 15_000;
 /** An outage lasts until liveness probes would react to it, but no longer than this. */
 const MAX_OUTAGE_MS = 120_000;
 /**
@@ -164,7 +166,7 @@ function buildStep(input: ExperimentInput): Step {
         .filter(({ id }) => behavior.calls.some(({ from, to }) => from === id && to === target?.id))
         .flatMap(listContainers)
         .map(({ livenessProbe }) => getReactionMs(livenessProbe));
-      const durationMs = Math.min(MAX_OUTAGE_MS, Math.max(OUTAGE_MS, ...reactions));
+      const durationMs = Math.min(MAX_OUTAGE_MS, Math.max(MIN_DOWN_MS, ...reactions));
       const step = lasting(buildTemplate("down", "pods", { mode: "all", selector }), durationMs);
 
       // Pods usually come back from an outage with other addresses. That only matters to callers
