@@ -16,7 +16,13 @@ import { type Behavior, describeRequest, describeWorkloads } from "./model/appli
 import type { Scenario } from "./model/scenario.ts";
 import { Recorder } from "./observe/recorder.ts";
 import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
-import { chooseRequests, type LearnDeps, learnBehavior, tryRequest } from "./plan/learn.ts";
+import {
+  chooseRequests,
+  type LearnDeps,
+  learnBehavior,
+  tryRequest,
+  waitForProxies,
+} from "./plan/learn.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
 import { formatFailures, type Report, summarizeResult } from "./report/report.ts";
 import { listGaps, markPartial } from "./run/coverage.ts";
@@ -313,7 +319,8 @@ class Check {
       timeoutMs,
       signal: this.deps.signal,
       recover: (copy) => this.copies.refresh(copy, timeoutMs),
-      verify: async (copy) => {
+      verify: async (copy, origin) => {
+        if (origin === "new") await waitForProxies(this.learnDeps);
         for (const request of behavior.requests) {
           await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
         }

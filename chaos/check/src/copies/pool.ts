@@ -26,7 +26,7 @@ export interface CopyPoolDeps {
    * Tests a new or recovered copy.
    * @throws Error if the copy doesn't work
    */
-  verify?: (copy: Copy) => Promise<void>;
+  verify?: (copy: Copy, origin: "new" | "recovered") => Promise<void>;
   signal: AbortSignal;
 }
 
@@ -64,7 +64,7 @@ export class CopyPool {
 
     if (entry?.state === "used") {
       try {
-        return await this.admit(lane, await recover(entry.copy));
+        return await this.admit(lane, await recover(entry.copy), "recovered");
       } catch {
         signal.throwIfAborted(); // otherwise, a new copy is the remedy for any problem
       }
@@ -73,7 +73,11 @@ export class CopyPool {
     await this.remove(lane);
     try {
       const isExtra = lane !== MAIN_LANE;
-      return await this.admit(lane, await copies.deploy(this.objects, { isExtra, timeoutMs }));
+      return await this.admit(
+        lane,
+        await copies.deploy(this.objects, { isExtra, timeoutMs }),
+        "new",
+      );
     } catch (error) {
       if (error instanceof NotReadyError) await copies.remove(error.placement);
       throw error;
@@ -105,9 +109,9 @@ export class CopyPool {
     this.lanes.clear();
   }
 
-  private async admit(lane: number, copy: Copy): Promise<Copy> {
+  private async admit(lane: number, copy: Copy, origin: "new" | "recovered"): Promise<Copy> {
     this.lanes.set(lane, { copy, state: "suspect" });
-    await this.deps.verify?.(copy);
+    await this.deps.verify?.(copy, origin);
     this.lanes.set(lane, { copy, state: "ready" });
     return copy;
   }

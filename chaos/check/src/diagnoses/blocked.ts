@@ -21,7 +21,11 @@ export const budgetBlocksDrain = defineDiagnosis({
   name: "budget-blocks-drain",
   isBlocking: true,
   explain: ({ blocked, workloads }) =>
-    explainEach(blocked, ({ reason: text, blocked: { budget } = {} }) => {
+    explainEach(blocked, ({ reason: text, blocked: { budget, hasSeveralBudgets } = {} }) => {
+      if (hasSeveralBudgets) {
+        const advice = "Change the selectors or the labels, so that each pod has only one budget.";
+        return { failures: [], text, isObserved: true, advice };
+      }
       if (!budget) return undefined;
       const workload = workloads.find(({ budget: own }) => {
         return own?.metadata.name === budget.name && own.metadata.namespace === budget.namespace;
@@ -153,7 +157,7 @@ export const operationBlocked = defineDiagnosis({
         ({ explain }) => explain(evidence, []).length > 0,
       );
     return evidence.blocked
-      .filter(({ blocked }) => !blocked?.budget && !isExplained)
+      .filter(({ blocked }) => !blocked?.budget && !blocked?.hasSeveralBudgets && !isExplained)
       .map(({ reason }) => ({ workload: evidence.scenario.target, failures: [], text: reason }));
   },
 });

@@ -29,6 +29,7 @@ import { NO_ACTION, patchContainer } from "./patches.ts";
 const MIN_TIMEOUTS = { suspected: 2, observed: 5 };
 /** The number of requests that shows that a workload serves without a dependency. */
 const MIN_SERVED = 10;
+const MIN_LEAKED = 3;
 
 /**
  * A caller that fails requests without trying a dependency that is ready has a flaw after this long.
@@ -175,11 +176,46 @@ export const readinessChecksDependency = defineDiagnosis({
   },
 });
 
+/**
+ * Detects pools that have run dry: a pod has opened connection after connection during an outage
+ * further downstream, still holds them, and opens no more although its requests fail.
+ */
+export const connectionLeak = defineDiagnosis({
+  name: "connection-leak",
+  explain(evidence, all) {
+    const { workloads, startMs, faultEndMs, hasRecovered, scenario } = evidence;
+    const failures = all.filter((failure) => failure.startMs > faultEndMs);
+    if (hasRecovered || failures.length === 0) return [];
+
+    const intact = workloads.filter(({ id }) => scenario.target && id !== scenario.target);
+    return intact.flatMap((callee) =>
+      explainEach(listCallers(evidence, callee.id), (caller) => {
+        const connections = listConnectionsTo(evidence, callee);
+        const [leak] = caller.pods.flatMap((pod) => {
+          const own = connections.filter(({ client }) => client === pod);
+          const opened = own.filter((each) => each.startMs >= startMs);
+          const held = opened.filter(({ isAccepted, end }) => isAccepted && !end).length;
+          const hasStopped = opened.every((each) => each.startMs <= faultEndMs);
+          return hasStopped && held >= Math.max(MIN_LEAKED, own.length / 2) ? [{ pod, held }] : [];
+        });
+        if (!leak) return undefined;
+        return {
+          workload: caller.id,
+          failures,
+          text: `${leak.pod.name} opened ${leak.held} connections to ${callee.id} while ${describeOutage(evidence)}, closed none of them, and opened no more although requests kept failing`,
+          advice: `The code must return its connections to ${callee.id} to their pool after errors too, for example by closing the response.`,
+        };
+      }),
+    );
+  },
+});
+
 export const noReconnection = defineDiagnosis({
   name: "no-reconnection",
   explain(evidence, failures) {
     const { workloads, startMs, endMs, hasRecovered } = evidence;
-    if (hasRecovered) return [];
+    // A workload that gets no requests because of its caller's leak makes no connections either.
+    if (hasRecovered || connectionLeak.explain(evidence, evidence.failures).length > 0) return [];
 
     return workloads.flatMap((callee) => {
       const readyMs = Math.min(
@@ -217,7 +253,7 @@ export const noReconnection = defineDiagnosis({
           workload: caller.id,
           failures: failures.filter(({ endMs }) => endMs >= loss.lostMs),
           text: `${loss.pod.name} ${loss.hadOne ? `lost its connection to ${callee.id}, and didn't open another` : `started before ${callee.id}, and never connected to it`} although ${callee.id} was ready for ${formatSeconds(endMs - Math.max(readyMs, loss.lostMs))}`,
-          advice: `The code must connect to ${callee.id} again when a connection closes or can't be opened, and retry with backoff.`,
+          advice: `The code must connect to ${callee.id} again when a connection closes or can't be opened, and retry without end. Look for a limit of retries, and for sessions or pooled connections that aren't released after an error.`,
         };
       });
     });

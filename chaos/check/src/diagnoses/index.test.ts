@@ -134,7 +134,12 @@ describe("shutdown", () => {
     diagnoseOne(evidence, [fail(3600, 400), fail(3800, 200), fail(3990, 10)], "requests-cut-off");
     assert.ok(diagnoseOne(evidence, [fail(3998, 4)], "idle-connection-closed").isUnavoidable);
 
-    assert.deepEqual(summarize(evidence, [fail(3000, 1000)]), ["requests-cut-off 1"]);
+    const findProof = (container: object) => {
+      const withContainer = rollOut(pod, { connections: [closeAt(pod, 4000)] }, { container });
+      return diagnoseOne(withContainer, [fail(3000, 1000)], "requests-cut-off").hypotheses?.[0]
+        ?.proves;
+    };
+    assert.deepEqual([findProof({}), findProof(SLEEPS)], ["no-prestop", undefined]);
     assert.deepEqual(summarize(evidence, [fail(3998, 4, "HTTP 503")]), ["unknown 1"]);
     assert.deepEqual(summarize(evidence, [fail(3990), fail(3994), fail(3998)]), [
       "keep-alive-pins-pod 3",
@@ -553,6 +558,32 @@ describe("dependencies", () => {
     const evidence = loseApi(pod, { hasRecovered: false });
     const { text } = diagnoseOne(evidence, failBetween(1000, 39_000), "no-reconnection");
     assert.match(text, /^web-1 started before api, and never connected to it/);
+  });
+
+  test("a caller that holds all the connections of an outage is blamed, and not the proxy behind it", () => {
+    const [client, proxy] = [createPod("web-1"), createPod("proxy-1")];
+    const workloads = [
+      createWorkload("web", { pods: [client] }),
+      createWorkload("proxy", { pods: [proxy] }),
+      createWorkload("api", { pods: [old] }),
+    ];
+    const calls = [
+      { from: "web", to: "proxy" },
+      { from: "proxy", to: "api" },
+    ];
+    const blame = (held: number[]) => {
+      const connections = [
+        closeAt(old, 50, proxy),
+        ...held.map((atMs) => connect(proxy, atMs, { client })),
+      ];
+      const fields = { calls, connections, hasRecovered: false };
+      const evidence = createEvidence("dependency-down", "api", workloads, fields);
+      return diagnose(evidence, failBetween(100, 39_000))
+        .filter(({ isUnavoidable }) => !isUnavoidable)
+        .map(({ name, workload }) => `${name} ${workload}`);
+    };
+    assert.deepEqual(blame([BEFORE_MS, ...every100Ms(100, 1000)]), ["connection-leak web"]);
+    assert.deepEqual(blame([BEFORE_MS]), ["no-reconnection proxy"]);
   });
 
   test("requests that hang with a slow dependency need a timeout", () => {

@@ -7,6 +7,7 @@ import {
   volumeAttachedElsewhere,
 } from "./blocked.ts";
 import {
+  connectionLeak,
   dependencyUnavailable,
   exitsWithoutDependency,
   livenessChecksDependency,
@@ -60,6 +61,7 @@ const DIAGNOSES = [
   noClientTimeout,
   livenessChecksDependency,
   exitsWithoutDependency,
+  connectionLeak,
   noReconnection,
   slowReconnection,
   dependencyUnavailable,

@@ -40,6 +40,7 @@ import {
   getGraceSeconds,
   getSleepSeconds,
   patchPods,
+  tryHooks,
 } from "./patches.ts";
 
 const KILLED = 137;
@@ -332,6 +333,9 @@ export const keepAlivePinsPod = defineDiagnosis({
   },
 });
 
+const FINISH_ADVICE =
+  "After SIGTERM, the server must finish the requests in progress before it exits. Many only do that with a setting, or after another signal, as nginx and php-fpm do after SIGQUIT.";
+
 const getAgeMs = ({ startMs, endMs }: Sample): number => endMs - startMs;
 
 /** Describes the requests whose connections a terminating pod has closed. */
@@ -372,12 +376,15 @@ export const requestsCutOff = defineDiagnosis({
         workload: workload.id,
         ...found,
         // Whether a hook is enough depends on whether the server keeps connections alive.
-        hypotheses: delayShutdown(workload, listContainers(workload)).map((each) => ({
-          ...each,
-          proves: "no-prestop",
-        })),
-        advice:
-          "After SIGTERM, the server must finish the requests in progress before it exits. Many only do that with a setting, or after another signal, as nginx and php-fpm do after SIGQUIT.",
+        hypotheses: tryHooks(workload).map((each) =>
+          each.proves
+            ? each
+            : {
+                ...each,
+                advice: `${FINISH_ADVICE} Until then, a longer hook hides the flaw: ${each.change}.`,
+              },
+        ),
+        advice: FINISH_ADVICE,
       };
     }),
 });
@@ -400,13 +407,11 @@ export const errorsAfterSigterm = defineDiagnosis({
       const last = shown?.failures.at(-1);
       if (!shown || !last || failures.length < MIN_ERRORS) return undefined;
 
-      const hookMs = shown.fromMs - (shown.pod.termination?.sinceMs ?? 0);
-      const hooks = hookMs < PROXY_SYNC_MS ? delayShutdown(workload, listContainers(workload)) : [];
       return {
         workload: workload.id,
         failures,
         text: `they failed with "${last.error}" while ${shown.pod.name} shut down, until ${formatSeconds(last.endMs - shown.fromMs)} after its SIGTERM`,
-        hypotheses: hooks.map((each) => ({ ...each, proves: "no-prestop" })),
+        hypotheses: tryHooks(workload).filter(({ proves }) => proves),
         advice: `The server must serve every request that it still gets, and only then close its pools and clients. ${CLOSE_ADVICE}`,
       };
     }),

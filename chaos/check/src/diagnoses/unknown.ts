@@ -1,16 +1,15 @@
 // What is left when no other diagnosis applies. It states the facts, and tries the usual remedies.
-import { findServingContainer, listContainers } from "../model/application.ts";
+import { findServingContainer } from "../model/application.ts";
 import { isGraceful } from "../model/scenario.ts";
 import { defineDiagnosis, type Evidence, type Hypothesis } from "./diagnosis.ts";
 import { findTarget, formatSeconds, listConnectionsTo } from "./evidence.ts";
-import { addReadinessProbe, delayShutdown } from "./patches.ts";
+import { addReadinessProbe, tryHooks } from "./patches.ts";
 import { explainsStuckPods, listStuckPods } from "./restarts.ts";
 
 function listRemedies(evidence: Evidence): Hypothesis[] {
   const workload = findTarget(evidence);
   if (!workload || !isGraceful(evidence.scenario) || !evidence.hasRecovered) return [];
 
-  const hooks = delayShutdown(workload, listContainers(workload));
   const container = findServingContainer(workload);
   const port = listConnectionsTo(evidence, workload)[0]?.port;
   const probes =
@@ -18,7 +17,7 @@ function listRemedies(evidence: Evidence): Hypothesis[] {
       ? [addReadinessProbe(workload, container, port)]
       : [];
   return [
-    ...hooks.map((each): Hypothesis => ({ ...each, proves: "no-prestop" })),
+    ...tryHooks(workload),
     ...probes.map((each): Hypothesis => ({ ...each, proves: "no-readiness-probe" })),
   ];
 }
@@ -37,7 +36,10 @@ export const unknown = defineDiagnosis({
     }
 
     if (!hasRecovered && blocked.length === 0) {
-      const unready = workloads.flatMap((workload) => listStuckPods(evidence, workload));
+      const unready = workloads
+        .flatMap((workload) => listStuckPods(evidence, workload))
+        // A pod whose liveness probe has failed has its own finding, and may be in its backoff.
+        .filter(({ livenessKills }) => livenessKills.every(({ atMs }) => atMs < startMs));
       if (!first && explainsStuckPods(evidence)) return [];
       const probe = unready.find(({ readinessFailure }) => readinessFailure)?.readinessFailure;
       const waited = `${formatSeconds(endMs - faultEndMs)} after it ended`;

@@ -1,6 +1,6 @@
 // Learns how an application behaves, by sending it requests and watching its connections.
 import type { KubeObject } from "@flotilla/api";
-import { type Clock, errorMessage, isNonEmpty, retry, withTimeout } from "@flotilla/base";
+import { type Clock, errorMessage, isNonEmpty, retry, sleep, withTimeout } from "@flotilla/base";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import { httpCaller, isFailure, prepareCall } from "@flotilla/chaos-runner";
 import type { Copy } from "../copies/copies.ts";
@@ -36,6 +36,8 @@ import { findWebSocket } from "./websockets.ts";
  */
 const RESPONSE_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 250;
+/** kube-proxy syncs at most once a second. */
+const PROXY_DELAY_MS = 1500;
 const WARM_UP = { perSecond: 10, durationMs: 1000, maxRounds: 15 };
 const NOT_FOUND = 404;
 const MAX_REDIRECTS = 3;
@@ -117,6 +119,13 @@ export function tryRequest(
     });
   });
 }
+
+/**
+ * Waits until kube-proxy has the pods of a copy that has just become ready. An earlier request could
+ * fail within the application, which may then keep a dependency marked as down.
+ */
+export const waitForProxies = ({ clock, signal }: LearnDeps): Promise<unknown> =>
+  sleep(clock, PROXY_DELAY_MS, signal);
 
 /** Follows the redirects of a request as far as they stay on its host and work. */
 async function followRedirects(
@@ -289,6 +298,7 @@ export async function chooseRequests(
   copy: Copy,
   deps: LearnDeps,
 ): Promise<Request[]> {
+  await waitForProxies(deps);
   const requests = await (given.length > 0
     ? resolveRequests(given, objects, copy, deps)
     : guessRequests(objects, copy, deps));

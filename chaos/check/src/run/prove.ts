@@ -151,11 +151,15 @@ function chooseAttempts(findings: readonly Finding[], objects: readonly KubeObje
   return attempts;
 }
 
-/** Moves the findings that a patch has removed along with its own to that finding's symptoms. */
+/**
+ * Moves the findings that a patch has removed along with its own to that finding's symptoms.
+ * @param isOnlyPatch whether no other patch can have removed those of other workloads
+ */
 function absorbSymptoms(
   cured: Finding,
   findings: Finding[],
   results: readonly ScenarioResult[],
+  isOnlyPatch: boolean,
 ): void {
   const isGone = ({ id, scenarios }: Finding) =>
     scenarios.every((name) => {
@@ -164,7 +168,9 @@ function absorbSymptoms(
     });
 
   for (const other of findings.filter(isOpen)) {
-    if (other.cause.workload !== cured.cause.workload || !isGone(other)) continue;
+    const isRelated =
+      other.cause.workload === cured.cause.workload || (isOnlyPatch && isVague(other.cause));
+    if (!isRelated || !isGone(other)) continue;
     findings.splice(findings.indexOf(other), 1);
     cured.symptoms.push(other);
   }
@@ -206,7 +212,9 @@ export async function testHypotheses(
 
     // If a patch hasn't helped, the results are about manifests that the user will never run.
     if (helpful.length < attempts.length) continue;
-    for (const { finding } of helpful) absorbSymptoms(finding, findings, results);
+    for (const { finding } of helpful) {
+      absorbSymptoms(finding, findings, results, helpful.length === 1);
+    }
     for (const finding of listFindings(results).filter(({ id }) => !seen.has(id))) {
       seen.add(finding.id);
       findings.push({ ...finding, wasHidden: true });

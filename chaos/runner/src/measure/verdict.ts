@@ -74,8 +74,13 @@ export interface Problem {
   check?: string;
   /** The tail of what the probe, check or step has printed. */
   output?: string;
-  /** Set if an operation didn't complete. `budget` is the PodDisruptionBudget that forbids it. */
-  blocked?: { budget?: { namespace: string; name: string } };
+  /** Set if an operation didn't complete. */
+  blocked?: {
+    /** The PodDisruptionBudget that forbids it. */
+    budget?: { namespace: string; name: string };
+    /** Whether the API refuses to evict a pod because several budgets select it. */
+    hasSeveralBudgets?: true;
+  };
 }
 
 export interface RunResult {

@@ -51,6 +51,23 @@ test("a budget that refuses although all pods are ready blocks it, without waiti
   assert.deepEqual([error.blocked, seconds], [{ budget: { namespace: "shop", name: "web" } }, 4]);
 });
 
+test("several budgets for one pod block its eviction at once", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const metadata = { name: "web", namespace: "shop" };
+  const pods = api.seed(Pods, { metadata, spec: { containers: [] } });
+  for (const name of ["a", "b"]) {
+    api.seed(PodDisruptionBudgets, { metadata: { ...metadata, name }, spec: { selector: {} } });
+  }
+  api.createSubresource = () => Promise.reject(apiError("InternalError", "more than one"));
+
+  const signal = new AbortController().signal;
+  await assert.rejects(evictPods(pods, { clock, api, timeoutMs: 60_000, signal }), {
+    message: /^web can't be evicted, because several PodDisruptionBudgets select it: a.+b$/,
+    blocked: { hasSeveralBudgets: true },
+  });
+});
+
 test("a drain isn't blocked by the clients of a workload", async () => {
   const api = new FakeApiClient(new FakeClock());
   const spec = { nodeName: "worker1", containers: [] };

@@ -1,5 +1,6 @@
 import {
   ignoreNotFound,
+  isApiError,
   matchesLabelSelector,
   type Pod,
   type PodDisruptionBudget,
@@ -17,6 +18,7 @@ import { BlockedError, type OperationDeps, waitUntilDone } from "./wait.ts";
  * How long a budget must refuse an eviction to count as blocking. Its status lags behind its pods.
  */
 const BLOCKED_MS = 4000;
+const INTERNAL_SERVER_ERROR = 500;
 
 /**
  * Returns the pods that `kubectl drain --ignore-daemonsets --delete-emptydir-data` would have to
@@ -61,8 +63,16 @@ export function evictPods(pods: readonly Stored<Pod>[], deps: OperationDeps): Pr
     const pod = await api.get(Pods, name, { namespace }).catch(ignoreNotFound);
     if (pod?.metadata.uid !== uid) return undefined;
 
-    const refusal = await evict(api, pod);
-    const budget = refusal && (await findExhaustedBudget(api, pod));
+    const budgets = await listBudgets(api, pod);
+    const refusal = await evict(api, pod).catch((error) => {
+      if (budgets.length < 2 || !isApiError(error) || error.code !== INTERNAL_SERVER_ERROR) {
+        throw error;
+      }
+      const names = budgets.map((budget) => budget.metadata.name);
+      const problem = `${name} can't be evicted, because several PodDisruptionBudgets select it: ${nameList(names)}`;
+      throw new BlockedError(problem, { hasSeveralBudgets: true });
+    });
+    const budget = refusal && budgets.find(isExhausted);
     if (!budget) {
       blockedSinceMs.delete(uid);
       return refusal ? `${name} is not evicted: ${refusal}` : `${name} is still terminating`;
@@ -80,19 +90,13 @@ export function evictPods(pods: readonly Stored<Pod>[], deps: OperationDeps): Pr
 
 const STATUS_DEFAULTS = { disruptionsAllowed: 0, currentHealthy: 0, expectedPods: 0 };
 
-/** Finds a budget of this pod that allows no eviction although all of its pods are ready. */
-async function findExhaustedBudget(
-  api: ApiClient,
-  { metadata }: Stored<Pod>,
-): Promise<Stored<PodDisruptionBudget> | undefined> {
+async function listBudgets(api: ApiClient, { metadata }: Stored<Pod>) {
   const { items } = await api.list(PodDisruptionBudgets, { namespace: metadata.namespace });
-  return items.find(({ spec, status }) => {
-    const { disruptionsAllowed, currentHealthy, expectedPods } = { ...STATUS_DEFAULTS, ...status };
-    return (
-      matchesLabelSelector(spec?.selector, metadata.labels) &&
-      disruptionsAllowed === 0 &&
-      expectedPods > 0 &&
-      currentHealthy >= expectedPods
-    );
-  });
+  return items.filter(({ spec }) => matchesLabelSelector(spec?.selector, metadata.labels));
+}
+
+/** Returns whether a budget allows no eviction although all of its pods are ready. */
+function isExhausted({ status }: PodDisruptionBudget): boolean {
+  const { disruptionsAllowed, currentHealthy, expectedPods } = { ...STATUS_DEFAULTS, ...status };
+  return disruptionsAllowed === 0 && expectedPods > 0 && currentHealthy >= expectedPods;
 }
