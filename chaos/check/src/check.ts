@@ -322,7 +322,10 @@ class Check {
       verify: async (copy, origin) => {
         if (origin === "new") await waitForProxies(this.learnDeps);
         for (const request of behavior.requests) {
-          await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
+          await tryRequest(request, copy.placement, this.learnDeps, {
+            timeoutMs: recoveryMs,
+            isExpected: true,
+          });
         }
         this.requireIndependence(copy);
       },

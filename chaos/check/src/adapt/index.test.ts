@@ -305,6 +305,18 @@ describe("nodes and volumes", () => {
     assert.deepEqual(limits.map(countEvictions), [0, 2, 3, 4]);
   });
 
+  test("a large StatefulSet is reduced together with its budget", () => {
+    const set = deployment({ type: "apps/v1 StatefulSet", spec: "replicas: 12" });
+    const budget = object(
+      "policy/v1 PodDisruptionBudget",
+      "web",
+      "spec: {minAvailable: 11, selector: {}}",
+    );
+    const { get } = run([set, budget]);
+    assert.equal(get("StatefulSet").spec.replicas, 9);
+    assert.deepEqual(get("PodDisruptionBudget").spec, { selector: {}, maxUnavailable: 1 });
+  });
+
   test("a ReadWriteOnce claim gets a cloud's disk, and a shared one a directory", () => {
     const withClaim = (mode: string, storageClass = "gp3") =>
       run([

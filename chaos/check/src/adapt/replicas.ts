@@ -86,6 +86,16 @@ function scaleBudget(
   spec.maxUnavailable = scaleCount(allowed, wanted, replicas);
 }
 
+/** Adjusts the budgets of a workload whose replicas have been reduced from `wanted`. */
+function scaleBudgets({ metadata, spec }: Deployment, wanted: number, draft: Draft): void {
+  for (const budget of draft.list<PodDisruptionBudget>("PodDisruptionBudget")) {
+    const isOwn =
+      budget.metadata.namespace === metadata.namespace &&
+      matchesLabelSelector(budget.spec?.selector, spec.template.metadata?.labels);
+    if (isOwn && budget.spec) scaleBudget(budget.spec, wanted, spec.replicas ?? 1);
+  }
+}
+
 function limitDeployment(deployment: Deployment, draft: Draft): void {
   const { metadata, spec } = deployment;
   const listOwn = <T extends KubeObject>(kind: string) =>
@@ -118,11 +128,7 @@ function limitDeployment(deployment: Deployment, draft: Draft): void {
   }
   if (replicas === wanted) return;
 
-  for (const { spec: budget } of listOwn<PodDisruptionBudget>("PodDisruptionBudget")) {
-    if (budget && matchesLabelSelector(budget.selector, spec.template.metadata?.labels)) {
-      scaleBudget(budget, wanted, replicas);
-    }
-  }
+  scaleBudgets(deployment, wanted, draft);
   const { rollingUpdate } = spec.strategy ?? {};
   if (typeof rollingUpdate?.maxUnavailable === "number") {
     rollingUpdate.maxUnavailable = scaleCount(rollingUpdate.maxUnavailable, wanted, replicas);
@@ -135,7 +141,9 @@ export function limitReplicas(draft: Draft): void {
   }
   for (const { owner, replicas } of draft.listTemplates()) {
     if (replicas <= MAX_OTHER_REPLICAS) continue;
-    (owner as Deployment).spec.replicas = MAX_OTHER_REPLICAS;
+    const workload = owner as Deployment;
+    workload.spec.replicas = MAX_OTHER_REPLICAS;
+    scaleBudgets(workload, replicas, draft);
     draft.report(OTHERS_REDUCED, `${describeObject(owner)} (${replicas})`);
   }
 }

@@ -1,6 +1,6 @@
 import type { Sample } from "@flotilla/chaos-runner";
 import { classifyFailure } from "../model/application.ts";
-import { defineDiagnosis } from "./diagnosis.ts";
+import { defineDiagnosis, type Evidence } from "./diagnosis.ts";
 
 /** The counts of rare failures have a Poisson distribution. This many deviations are chance. */
 const DEVIATIONS = 3;
@@ -37,3 +37,9 @@ export const background = defineDiagnosis({
     return failures.length > 0 ? [{ failures, text }] : [];
   },
 });
+
+/** Returns the failures that the control run doesn't explain, for diagnoses that only match times. */
+export function omitBackground(evidence: Evidence, failures: readonly Sample[]): Sample[] {
+  const usual = new Set(background.explain(evidence, failures).flatMap((each) => each.failures));
+  return failures.filter((failure) => !usual.has(failure));
+}

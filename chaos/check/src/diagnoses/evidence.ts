@@ -142,3 +142,10 @@ export function getShutdown(workload: ObservedWorkload, { termination }: PodReco
   const hookSeconds = Math.min(...listContainers(workload).map(getSleepSeconds));
   return { fromMs: sinceMs + (hasHookFailed ? 0 : 1000 * hookSeconds), toMs: goneMs };
 }
+
+/** Describes the scenario's outage in a clause, such as "api was down". */
+export function describeOutage({ scenario: { type, target } }: Evidence): string {
+  if (type === "dns-outage") return "DNS was down";
+  if (type === "dependency-slow") return `${target} was slow`;
+  return type === "dependency-down" ? `${target} was down` : `a pod of ${target} was gone`;
+}

@@ -195,7 +195,7 @@ describe("shutdown", () => {
     const api = createWorkload("api", { pods: [pod], service: { ports: [{ port: 5432 }] } });
     const connections = [1, 2, 3].map(() => closeAt(pod, 4000, client));
     const workloads = [api, createWorkload("web", { pods: [client] })];
-    const evidence = createEvidence("rollout", "api", workloads, { connections, reached: [] });
+    const evidence = createEvidence("rollout", "api", workloads, { connections });
 
     const errors = failBetween(4000, 4200, "HTTP 500");
     assert.equal(diagnoseOne(evidence, errors, "stale-connections").workload, "web");
@@ -584,6 +584,34 @@ describe("dependencies", () => {
     };
     assert.deepEqual(blame([BEFORE_MS, ...every100Ms(100, 1000)]), ["connection-leak web"]);
     assert.deepEqual(blame([BEFORE_MS]), ["no-reconnection proxy"]);
+  });
+
+  test("in a rollout of its dependency, a caller's exit only counts after it has lost a connection", () => {
+    const pod = deleted();
+    const client = createPod("web-1", { exits: exitAt(4000, 1) });
+    const workloads = [
+      createWorkload("web", { pods: [client] }),
+      createWorkload("api", { pods: [pod] }),
+    ];
+    const closeAfter = (atMs: number) =>
+      summarize(
+        createEvidence("rollout", "api", workloads, { connections: [closeAt(pod, atMs, client)] }),
+        [],
+      );
+    assert.deepEqual([closeAfter(4000), closeAfter(9000)], [["exits-without-dependency 0"], []]);
+  });
+
+  test("a sound pool that grows during a power failure isn't slow to reconnect", () => {
+    const [client, server] = [createPod("web-2"), createPod("api-1")];
+    const lost = createPod("web-1", { node: "worker1", ready: [[BEFORE_MS, 50_000]] });
+    const workloads = [
+      createWorkload("web", { pods: [lost, client] }),
+      createWorkload("api", { pods: [server] }),
+    ];
+    const connections = [BEFORE_MS, 12_000].map((atMs) => connect(server, atMs, { client }));
+    const fields = { connections, lostNode: "worker1", faultEndMs: 62_000, endMs: 70_000 };
+    const evidence = createEvidence("power-failure", undefined, workloads, fields);
+    diagnoseOne(evidence, failBetween(0, 50_000, "HTTP 504"), "undetected-node-failure");
   });
 
   test("requests that hang with a slow dependency need a timeout", () => {

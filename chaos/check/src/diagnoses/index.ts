@@ -7,14 +7,11 @@ import {
   volumeAttachedElsewhere,
 } from "./blocked.ts";
 import {
-  connectionLeak,
   dependencyUnavailable,
   exitsWithoutDependency,
   livenessChecksDependency,
   noClientTimeout,
-  noReconnection,
   readinessChecksDependency,
-  slowReconnection,
 } from "./dependencies.ts";
 import type { Evidence, Explanation } from "./diagnosis.ts";
 import {
@@ -26,6 +23,7 @@ import {
   undetectedCrash,
   undetectedNode,
 } from "./outages.ts";
+import { connectionLeak, noReconnection, slowReconnection } from "./reconnection.ts";
 import { crashLoop, livenessKillsStartup, startupDeadlock } from "./restarts.ts";
 import {
   containerExitsEarly,

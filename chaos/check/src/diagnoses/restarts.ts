@@ -49,26 +49,25 @@ export const livenessKillsStartup = defineDiagnosis({
           .filter(({ atMs }) => atMs > getUnreadySinceMs(pod, evidence) && hasRestarted(atMs))
           .map((each) => ({ ...each, pod }));
       });
-      const container = listContainers(workload).find(({ name }) => name === kill?.container);
-      if (!kill || !container) return undefined;
+      if (!kill) return undefined;
 
-      const { httpGet, tcpSocket, exec, grpc } = container.livenessProbe ?? {};
+      const advice =
+        "Add a startup probe, which holds the liveness probe back until the container has started.";
+      // A patch can't reach a sidecar, which is an init container.
+      const container = listContainers(workload).find(({ name }) => name === kill.container);
+      const { httpGet, tcpSocket, exec, grpc } = container?.livenessProbe ?? {};
       const action = Object.fromEntries(
         Object.entries({ httpGet, tcpSocket, exec, grpc }).filter(([, value]) => value),
       );
+      const patches = container && [setStartupProbe(workload, container, action)];
       return {
         workload: workload.id,
         failures: failures.filter(({ startMs }) => startMs >= kill.atMs),
         isObserved: true,
         text: `the kubelet killed ${describeContainer(workload, kill.pod, kill.container)} before it had become ready, because its liveness probe failed`,
-        hypotheses: [
-          {
-            change: "a startup probe",
-            advice:
-              "Add a startup probe, which holds the liveness probe back until the container has started.",
-            patches: [setStartupProbe(workload, container, action)],
-          },
-        ],
+        ...(patches
+          ? { hypotheses: [{ change: "a startup probe", advice, patches }] }
+          : { advice }),
       };
     }),
 });
@@ -94,7 +93,10 @@ export const crashLoop = defineDiagnosis({
       // An outage of a dependency consists of killing its containers.
       const { scenario, startMs, faultEndMs } = evidence;
       const sinceMs = removesDependency(scenario) ? faultEndMs : startMs;
-      const listExits = ({ exits }: PodRecord) => exits.filter(({ atMs }) => atMs >= sinceMs);
+      const listExits = ({ exits }: PodRecord) =>
+        exits.filter(
+          ({ atMs, container }) => atMs >= sinceMs && container === exits.at(-1)?.container,
+        );
       const pod = listStuckPods(evidence, workload).find(
         (each) =>
           listExits(each).length > 1 && each.livenessKills.every(({ atMs }) => atMs < startMs),
@@ -103,9 +105,11 @@ export const crashLoop = defineDiagnosis({
       if (!pod || !exit) return undefined;
 
       const isNew = pod.createdMs >= startMs;
+      // The failures until a crashed container first tries to restart are unavoidable.
+      const fromMs = isNew ? faultEndMs : (listExits(pod)[1]?.atMs ?? exit.atMs);
       return {
         workload: workload.id,
-        failures: failures.filter((failure) => failure.startMs >= exit.atMs),
+        failures: failures.filter((failure) => failure.startMs >= fromMs),
         isObserved: true,
         text: `${describeContainer(workload, pod, exit.container)} ${describeExit(exit)} each time it ${isNew ? "started" : "restarted"}, although it had started in the installation`,
         hypotheses: isNew ? stopOldPodFirst(workload, evidence) : [],

@@ -9,6 +9,7 @@ import type { Sample } from "@flotilla/chaos-runner";
 import { listContainers } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
+import { omitBackground } from "./background.ts";
 import {
   defineDiagnosis,
   type Evidence,
@@ -354,8 +355,9 @@ function findClosed(evidence: Evidence, workload: ObservedWorkload, all: readonl
  * Describes the requests that a proxy in a terminating pod has answered with 502, because the server
  * behind it dropped them. Connections within a pod aren't recorded, so only the times show that.
  */
-function findDropped(workload: ObservedWorkload, all: readonly Sample[]) {
-  const errors = all.filter(({ error }) => error === "HTTP 502");
+function findDropped(evidence: Evidence, workload: ObservedWorkload, all: readonly Sample[]) {
+  if (!evidence.reached.includes(workload.id)) return undefined;
+  const errors = omitBackground(evidence, all).filter(({ error }) => error === "HTTP 502");
   const shutdowns = workload.pods
     .map((pod) => ({ pod, failures: selectOverlapping(errors, getShutdown(workload, pod)) }))
     .filter(({ failures }) => failures.length > 0);
@@ -370,7 +372,7 @@ export const requestsCutOff = defineDiagnosis({
   name: "requests-cut-off",
   explain: (evidence, all) =>
     explainEach(evidence.workloads, (workload) => {
-      const found = findClosed(evidence, workload, all) ?? findDropped(workload, all);
+      const found = findClosed(evidence, workload, all) ?? findDropped(evidence, workload, all);
       if (!found) return undefined;
       return {
         workload: workload.id,
@@ -396,8 +398,13 @@ export const requestsCutOff = defineDiagnosis({
 export const errorsAfterSigterm = defineDiagnosis({
   name: "errors-after-sigterm",
   explain: (evidence, all) =>
-    explainEach(isGraceful(evidence.scenario) ? evidence.workloads : [], (workload) => {
-      const candidates = all.filter((failure) => hasResponse(failure) || isTimeout(failure));
+    explainEach(evidence.workloads, (workload) => {
+      if (!isGraceful(evidence.scenario) || !evidence.reached.includes(workload.id)) {
+        return undefined;
+      }
+      const candidates = omitBackground(evidence, all).filter(
+        (failure) => hasResponse(failure) || isTimeout(failure),
+      );
       const shutdowns = workload.pods.map((pod) => {
         const period = getShutdown(workload, pod);
         return { pod, ...period, failures: selectOverlapping(candidates, period) };

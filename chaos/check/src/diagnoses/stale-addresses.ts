@@ -9,7 +9,13 @@ import {
   type Hypothesis,
   type ObservedWorkload,
 } from "./diagnosis.ts";
-import { formatSeconds, listConnectionsTo, selectOverlapping, TOLERANCE_MS } from "./evidence.ts";
+import {
+  formatSeconds,
+  isReadyAt,
+  listConnectionsTo,
+  selectOverlapping,
+  TOLERANCE_MS,
+} from "./evidence.ts";
 import { delayShutdown, patchService } from "./patches.ts";
 
 /** A client that resolves the name for each connection stops sooner than this after the deletion. */
@@ -40,7 +46,14 @@ export const staleAddresses = defineDiagnosis({
   name: "stale-addresses",
   explain: (evidence, all) =>
     evidence.workloads.flatMap((callee) => {
-      const stale = listConnectionsTo(evidence, callee).filter(isStale);
+      const stale = listConnectionsTo(evidence, callee).filter(
+        // Until another pod is ready, there is no better address.
+        (each) =>
+          isStale(each) &&
+          callee.pods.some(
+            (pod) => pod !== each.server && isReadyAt(pod, each.startMs - MIN_STALE_MS),
+          ),
+      );
 
       return explainEach(evidence.workloads, (caller) => {
         const own = stale.filter(({ client }) => client && caller.pods.includes(client));

@@ -1,6 +1,7 @@
 // A pool keeps connections that their server may close at any time. A client that doesn't notice
 // fails one request on each of them.
 import { guessProtocol } from "@flotilla/chaos-experiment";
+import { omitBackground } from "./background.ts";
 import { defineDiagnosis, explainEach, type ObservedWorkload } from "./diagnosis.ts";
 import {
   hasResponse,
@@ -22,18 +23,17 @@ export const staleConnections = defineDiagnosis({
     evidence.workloads.flatMap((callee) =>
       explainEach(listCallers(evidence, callee.id), (caller) => {
         const closures = listConnectionsTo(evidence, callee).flatMap(
-          ({ client, server, isAccepted, startMs, end }) => {
-            const isPooled =
-              isAccepted && client && caller.pods.includes(client) && startMs < evidence.startMs;
+          ({ client, server, isAccepted, end }) => {
+            const isPooled = isAccepted && client && caller.pods.includes(client);
             const isShutDown =
               end && end.how !== "closedByClient" && isTerminatingAt(server, end.atMs);
             return isPooled && isShutDown ? [{ server, atMs: end.atMs }] : [];
           },
         );
         const [first] = closures.sort((a, b) => a.atMs - b.atMs);
-        if (!first) return undefined;
+        if (!first || !evidence.reached.includes(caller.id)) return undefined;
 
-        const failures = all.filter(
+        const failures = omitBackground(evidence, all).filter(
           (failure) => hasResponse(failure) && failure.endMs >= first.atMs - TOLERANCE_MS,
         );
         // An HTTP server can tell its clients to leave, so it is to blame for the moment of closing.
@@ -41,8 +41,7 @@ export const staleConnections = defineDiagnosis({
           const isNear = ({ atMs }: { atMs: number }) => Math.abs(atMs - startMs) <= TOLERANCE_MS;
           return startMs > first.atMs && !closures.some(isNear);
         });
-        // A connection that was opened during the scenario may have gone to a pod that was next.
-        const isFew = MIN_FAILURES <= failures.length && failures.length <= 2 * closures.length;
+        const isFew = MIN_FAILURES <= failures.length && failures.length <= closures.length;
         if (!isFew || (speaksHttp(callee) && !isLate)) return undefined;
 
         return {

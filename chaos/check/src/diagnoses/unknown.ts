@@ -1,7 +1,13 @@
 // What is left when no other diagnosis applies. It states the facts, and tries the usual remedies.
 import { findServingContainer } from "../model/application.ts";
+import type { PodRecord } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
-import { defineDiagnosis, type Evidence, type Hypothesis } from "./diagnosis.ts";
+import {
+  defineDiagnosis,
+  type Evidence,
+  type Hypothesis,
+  type ObservedWorkload,
+} from "./diagnosis.ts";
 import { findTarget, formatSeconds, listConnectionsTo } from "./evidence.ts";
 import { addReadinessProbe, tryHooks } from "./patches.ts";
 import { explainsStuckPods, listStuckPods } from "./restarts.ts";
@@ -36,16 +42,18 @@ export const unknown = defineDiagnosis({
     }
 
     if (!hasRecovered && blocked.length === 0) {
-      const unready = workloads
-        .flatMap((workload) => listStuckPods(evidence, workload))
-        // A pod whose liveness probe has failed has its own finding, and may be in its backoff.
-        .filter(({ livenessKills }) => livenessKills.every(({ atMs }) => atMs < startMs));
+      // A caller whose liveness probe has failed has its own finding, and may be in its backoff.
+      const isExplained = ({ livenessKills }: PodRecord, { id }: ObservedWorkload) =>
+        id !== (scenario.target ?? id) && livenessKills.some(({ atMs }) => atMs >= startMs);
+      const unready = workloads.flatMap((workload) =>
+        listStuckPods(evidence, workload).filter((pod) => !isExplained(pod, workload)),
+      );
       if (!first && explainsStuckPods(evidence)) return [];
       const probe = unready.find(({ readinessFailure }) => readinessFailure)?.readinessFailure;
       const waited = `${formatSeconds(endMs - faultEndMs)} after it ended`;
       if (unready.length > 0) {
         const names = unready.map(({ name }) => name).join(", ");
-        facts.push(`${names} wasn't ready ${waited}${probe ? ` (${probe.split("\n")[0]})` : ""}`);
+        facts.push(`${names} wasn't ready ${waited}${probe ? ` (${probe})` : ""}`);
       } else if (first) {
         facts.push(`requests still failed ${waited}`);
       }

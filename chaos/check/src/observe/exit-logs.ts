@@ -1,4 +1,5 @@
 // Finds out from their logs why containers have exited.
+import { beforeFirst } from "@flotilla/base";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import type { PodRecord } from "../model/records.ts";
 
@@ -8,29 +9,39 @@ const MAX_LINE_LENGTH = 200;
 const ERROR = /error|fatal|emerg|panic|exception|fail|already|can(no|')t|could not|unable/i;
 /** A line of a stack trace, which names files and functions such as `handleError`. */
 const FRAME = /^\s+\S/;
-const URL_PASSWORD = /(:\/\/[^\s:/@]*:)[^\s@]+@/g;
-const NAMED_SECRET = /((?:password|passwd|secret|token)["']?\s?[=:]\s?)\S+/gi;
+/** What looks like a credential, after the first group: in a URL, a DSN, a header or a setting. */
+const CREDENTIALS = [
+  /([\w/]:)[^\s:@/]+(?=@)/g,
+  /\b(Bearer |Basic )\S+/g,
+  /((?:passw(?:or)?d|pwd|secret|token|key)\w*["']?\s?[=:]\s?)\S+/gi,
+];
 
-/**
- * Returns the last line of a log that looks like an error, or else its last line. Passwords are
- * masked, because reports are often published.
- */
-export function findTellingLine(log: string): string | undefined {
-  const lines = log.trimEnd().split("\n").slice(-MAX_LINES);
-  const line = lines.findLast((each) => ERROR.test(each) && !FRAME.test(each)) ?? lines.at(-1);
-  const masked = line
-    ?.trim()
-    .slice(0, 10 * MAX_LINE_LENGTH)
-    .replace(URL_PASSWORD, "$1***@")
-    .replace(NAMED_SECRET, "$1***");
-  return masked?.slice(0, MAX_LINE_LENGTH).toWellFormed() || undefined;
+/** Removes the values of the cluster's Secrets. */
+type Redact = (text: string) => string;
+
+/** Shortens a line, and masks what looks like a credential, because findings are often published. */
+function mask(line: string): string {
+  const bounded = line.trim().slice(0, 10 * MAX_LINE_LENGTH);
+  return CREDENTIALS.reduce((text, pattern) => text.replace(pattern, "$1***"), bounded)
+    .slice(0, MAX_LINE_LENGTH)
+    .toWellFormed();
 }
 
-/** Sets `logLine` on the last exit of each pod that has restarted a container since `sinceMs`. */
-export async function readExitLogs(
+/** Returns the last line of a log that looks like an error, or else its last line. */
+export function findTellingLine(log: string, redact: Redact): string | undefined {
+  const lines = redact(log).trimEnd().split("\n").slice(-MAX_LINES);
+  const line = lines.findLast((each) => ERROR.test(each) && !FRAME.test(each)) ?? lines.at(-1);
+  return mask(line ?? "") || undefined;
+}
+
+/**
+ * Sets `logLine` on the last exit of each pod that has restarted a container since `sinceMs`, and
+ * reduces each `readinessFailure` to one line without credentials.
+ */
+export async function quoteOutputs(
   pods: readonly PodRecord[],
   sinceMs: number,
-  readLog: RequestDeps["readLog"],
+  { readLog, redact }: Pick<RequestDeps, "readLog"> & { redact: Redact },
 ): Promise<void> {
   const restarted = pods.filter(
     ({ termination, exits }) => !termination && exits.some(({ atMs }) => atMs >= sinceMs),
@@ -40,6 +51,11 @@ export async function readExitLogs(
     if (!exit) continue;
     // The finding is the same without the line, for example if the pod's node is down.
     const log = await readLog(namespace, name, exit.container, { previous: true }).catch(() => "");
-    exit.logLine = findTellingLine(log);
+    exit.logLine = findTellingLine(log, redact);
+  }
+
+  // This comes last, because the recorder sets the field again while the logs are read.
+  for (const pod of pods) {
+    pod.readinessFailure &&= mask(beforeFirst(redact(pod.readinessFailure), "\n"));
   }
 }

@@ -159,8 +159,15 @@ export class Recorder {
       for (const terminated of [lastState?.terminated, state?.terminated]) {
         const { containerID, exitCode = 0, reason, finishedAt = "" } = terminated ?? {};
         if (!containerID || exited.has(containerID)) continue;
-        // An init container is meant to exit.
-        if (!statuses.includes(containerStatus) && (exitCode === 0 || record.termination)) continue;
+        // An init container is meant to exit. Once it has succeeded, its failures are over.
+        const isInit = !statuses.includes(containerStatus);
+        if (isInit && exitCode === 0) {
+          record.exits = record.exits.filter((exit) => exit.container !== container);
+        }
+        if (isInit && (exitCode === 0 || record.termination)) {
+          exited.add(containerID);
+          continue;
+        }
         exited.add(containerID);
         const finishedMs = Date.parse(finishedAt) - clock.now() + atMs || atMs;
         record.exits.push({ container, exitCode, reason, finishedMs, atMs });

@@ -41,9 +41,12 @@ async function findCapacity(maxPerSecond: number, measure: Measure): Promise<num
   const unloaded = await measure(lowest, STEP_MS);
   const limitMs = SLOWDOWN.factor * getMedianMs(unloaded) + SLOWDOWN.marginMs;
 
+  // A queue only forms once the requests of a step have occupied all workers.
+  const stepMs = Math.max(STEP_MS, 2 * getMedianMs(unloaded));
   const isComfortable = async (perSecond: number) => {
-    const samples = await measure(perSecond, STEP_MS);
-    return getMedianMs(samples) <= limitMs && getFailureShare(samples) <= MAX_FAILURE_SHARE;
+    const samples = await measure(perSecond, stepMs);
+    const late = samples.toSorted((a, b) => a.startMs - b.startMs).slice(samples.length / 2);
+    return getMedianMs(late) <= limitMs && getFailureShare(samples) <= MAX_FAILURE_SHARE;
   };
 
   let capacity = lowest;

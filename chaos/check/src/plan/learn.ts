@@ -90,13 +90,15 @@ function send(request: Request, placement: Placement, deps: LearnDeps) {
 
 /**
  * Repeats a request until it works, and resolves to the request with its status code.
+ * @param isExpected whether the request is known to work, unlike a guess. Any status then means that
+ *   the server may not have loaded its routes yet
  * @throws RequestError if it doesn't work in time
  */
 export function tryRequest(
   request: Request,
   placement: Placement,
   deps: LearnDeps,
-  timeoutMs = RESPONSE_TIMEOUT_MS,
+  { timeoutMs = RESPONSE_TIMEOUT_MS, isExpected = false } = {},
 ): Promise<Request> {
   const { clock, signal } = deps;
   const isProxied = request.route.kind !== "Service";
@@ -115,7 +117,7 @@ export function tryRequest(
     }
 
     throw new RequestError(request, `HTTP ${status}`, {
-      isRetriable: status >= 500 || (isProxied && status === NOT_FOUND),
+      isRetriable: status >= 500 || (isProxied && status === NOT_FOUND) || isExpected,
     });
   });
 }
@@ -145,7 +147,7 @@ async function followRedirects(
 
     const next = { ...current, path: target.pathname + target.search, status: undefined };
     try {
-      current = await tryRequest(next, placement, deps, 0);
+      current = await tryRequest(next, placement, deps, { timeoutMs: 0 });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       break;
@@ -161,7 +163,7 @@ async function tryEntryPoint(entryPoint: EntryPoint, placement: Placement, deps:
     // Only the first candidate waits for the application to start.
     const timeoutMs = problems.length > 0 ? 0 : RESPONSE_TIMEOUT_MS;
     try {
-      const request = await tryRequest(candidate, placement, deps, timeoutMs);
+      const request = await tryRequest(candidate, placement, deps, { timeoutMs });
       const isSamePath = request.path === entryPoint[0]?.path;
       return { request: await followRedirects(request, placement, deps), problems, isSamePath };
     } catch (error) {
@@ -277,7 +279,8 @@ async function resolveRequests(
   for (const config of given) {
     const request = resolveRequest(config, entryPoints, objects, copy.workloads);
     try {
-      requests.push(await tryRequest({ ...request, status: config.status }, copy.placement, deps));
+      const wanted = { ...request, status: config.status };
+      requests.push(await tryRequest(wanted, copy.placement, deps, { isExpected: true }));
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       throw new Error(`this request fails without any fault: ${error.message}`, { cause: error });

@@ -16,7 +16,7 @@ import {
   placeNamespace,
 } from "../model/application.ts";
 import type { Scenario } from "../model/scenario.ts";
-import { readExitLogs } from "../observe/exit-logs.ts";
+import { quoteOutputs } from "../observe/exit-logs.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { writeScenario } from "../plan/experiment.ts";
 import { listPodRows } from "./pod-rows.ts";
@@ -191,7 +191,7 @@ export async function runScenario(
     failures,
   };
   const observedPods = evidence.workloads.flatMap((workload) => workload.pods);
-  await readExitLogs(observedPods, evidence.startMs, deps.readLog);
+  await quoteOutputs(observedPods, evidence.startMs, { ...deps, redact: run.redact });
   const causes = judgeCauses(diagnose(evidence), config);
   const result = {
     ...emptyResult,
