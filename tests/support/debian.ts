@@ -25,8 +25,18 @@ const SERVERS = [
 const TOOLS = ["dash", "coreutils", "grep", "sed", "busybox", "libc-bin", "diffutils"];
 const FROM_BUSYBOX = ["awk", "wget"];
 /** With the IDs that the public images have. */
-const PASSWD =
-  "root:x:0:0::/root:/bin/sh\npostgres:x:999:999::/tmp:/bin/sh\nspilo:x:101:103::/tmp:/bin/sh\n";
+const USERS = [
+  ["root", 0, 0],
+  ["www-data", 33, 33],
+  ["spilo", 101, 103],
+  ["postgres", 999, 999],
+  ["nobody", 65534, 65534],
+] as const;
+const PASSWD = USERS.map(([name, uid, gid]) => `${name}:x:${uid}:${gid}::/tmp:/bin/sh\n`).join("");
+const GROUP = USERS.map(
+  ([name, , gid]) => `${name === "nobody" ? "nogroup" : name}:x:${gid}:\n`,
+).join("");
+const PYTHON_LIBRARIES = ["/usr/lib/python3.11", "/usr/lib/python3/dist-packages"];
 
 export const PATH = "/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -38,7 +48,13 @@ export async function debianRootfs(servers = SERVERS): Promise<string> {
     "flotilla",
     "databases",
   );
-  const rootfs = join(cache, createHash("sha256").update(packages).digest("hex").slice(0, 12));
+  const rootfs = join(
+    cache,
+    createHash("sha256")
+      .update(packages + PASSWD)
+      .digest("hex")
+      .slice(0, 12),
+  );
   if (existsSync(rootfs)) return rootfs;
 
   mkdirSync(cache, { recursive: true });
@@ -55,8 +71,13 @@ export async function debianRootfs(servers = SERVERS): Promise<string> {
       root,
     ]);
     writeFileSync(join(root, "etc/passwd"), PASSWD);
+    writeFileSync(join(root, "etc/group"), GROUP);
     for (const applet of FROM_BUSYBOX) symlinkSync("/bin/busybox", join(root, "usr/bin", applet));
     await ok("install", ["-d", "-m", "1777", join(root, "tmp")]);
+    // An installation would do this. Otherwise each pod spends seconds on it.
+    if (existsSync(join(root, "usr/bin/python3"))) {
+      await ok("chroot", [root, "/usr/bin/python3", "-m", "compileall", "-q", ...PYTHON_LIBRARIES]);
+    }
     renameSync(root, rootfs);
   } finally {
     rmSync(building, { recursive: true, force: true });

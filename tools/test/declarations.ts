@@ -25,7 +25,7 @@ const DIRECTORIES: [RegExp, Partial<Declaration>][] = [
   ],
   [/^tests\/e2e\/browsers\//, { requires: ["chromium"], uses: ["firefox"] }],
   [/^tests\/e2e\/(compose|engine|volumes)\//, { requires: ["docker", "image-tools"] }],
-  [/^tests\/e2e\/databases\//, { requires: ["root", "mmdebstrap"] }],
+  [/^tests\/e2e\/(bug-reports|databases)\//, { requires: ["root", "mmdebstrap"] }],
   [/^tests\/e2e\/vm\//, { requires: ["root", "mmdebstrap", "qemu"] }],
   [/^tests\/packaging\/helm\//, { requires: ["docker", "image-tools", "pinned-clients"] }],
   [/^services\/apiserver\/src\/integration\//, { requires: ["pinned-clients"] }],

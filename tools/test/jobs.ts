@@ -111,13 +111,13 @@ const TIMEOUTS_SECONDS = {
   e2e: 1800,
   simulation: 3600,
   vm: 10_800,
-  drills: 7200,
+  manyCases: 7200,
   repeated: 3600,
 };
 /** FLOTILLA_TEST_RUNS repeats their tests. */
 const REPEATED = /^tests\/e2e\/(databases\/|chaos\/check\.)/;
-/** These run dozens of drills each. */
-const MANY_DRILLS = /^tests\/e2e\/drills\/(real|simulated)/;
+/** These run dozens of drills or checks each. */
+const MANY_CASES = /^tests\/e2e\/(drills\/(real|simulated)|bug-reports\/cases)/;
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -137,7 +137,7 @@ function getEndToEndKind(file: string): Job["kind"] {
 
 function getTimeoutSeconds(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
-  if (MANY_DRILLS.test(file)) return TIMEOUTS_SECONDS.drills;
+  if (MANY_CASES.test(file)) return TIMEOUTS_SECONDS.manyCases;
   if (REPEATED.test(file)) {
     return TIMEOUTS_SECONDS.repeated * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
   }

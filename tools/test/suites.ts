@@ -6,6 +6,7 @@ export const SUITES = {
   addons: "the real Argo CD, Traefik, CoreDNS and node-exporter in one cluster, through failures",
   browsers:
     "the playground with all of its labs and with drills, and the documentation site, in Chromium and Firefox",
+  "bug-reports": "`flotilla check` on rebuilds of public bug reports, with real servers",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
   cloud: "a cluster with the simulated cloud provider",
   compose: "docker-compose.yml, with all experiments and five labs",

@@ -159,16 +159,15 @@ export class Recorder {
       for (const terminated of [lastState?.terminated, state?.terminated]) {
         const { containerID, exitCode = 0, reason, finishedAt = "" } = terminated ?? {};
         if (!containerID || exited.has(containerID)) continue;
+        exited.add(containerID);
+
         // An init container is meant to exit. Once it has succeeded, its failures are over.
         const isInit = !statuses.includes(containerStatus);
         if (isInit && exitCode === 0) {
           record.exits = record.exits.filter((exit) => exit.container !== container);
         }
-        if (isInit && (exitCode === 0 || record.termination)) {
-          exited.add(containerID);
-          continue;
-        }
-        exited.add(containerID);
+        if (isInit && (exitCode === 0 || record.termination)) continue;
+
         const finishedMs = Date.parse(finishedAt) - clock.now() + atMs || atMs;
         record.exits.push({ container, exitCode, reason, finishedMs, atMs });
       }

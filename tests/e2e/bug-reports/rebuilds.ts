@@ -1,0 +1,76 @@
+// Runs `flotilla check` on the rebuilds of public bug reports. README.md describes them.
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { applyPatch } from "diff";
+import { parse } from "yaml";
+import type { TestCluster } from "../../support/cluster.ts";
+import { debianRootfs, PATH } from "../../support/debian.ts";
+
+const CASES = join(import.meta.dirname, "cases");
+const JAVA = `/usr/lib/jvm/java-17-openjdk-${process.arch === "x64" ? "amd64" : process.arch}/bin`;
+const TIMEOUT_MS = 900_000;
+
+/** A case's report.yaml, without the fields that are only for readers. */
+interface BugReport {
+  scenario: string;
+  request: string;
+  /** What the check must report first, as "CAUSE (WORKLOAD), CERTAINTY". */
+  finding: string;
+  /** Another flaw that the repair leaves, in the same form. */
+  remains?: string;
+}
+
+interface Report {
+  findings: { cause: string; workload?: string; certainty: string }[];
+  scenarios: { verdict: string }[];
+}
+
+export const listCases = (): string[] => readdirSync(CASES);
+
+const readCaseFile = (name: string, file: string) => readFileSync(join(CASES, name, file), "utf8");
+
+/** Creates a stopped cluster with the image `servers:1`, which the checks take from it. */
+export async function provideImage(cluster: TestCluster, packages: string[]): Promise<void> {
+  const rootfs = await debianRootfs(packages);
+  await cluster.flotilla(["up", "--runtime=process", "--control-planes=1", "--workers=0"]);
+  const source = [`--path=${rootfs}`, `--env=PATH=${JAVA}:${PATH}`];
+  await cluster.flotilla(["image", "add", "servers:1", ...source]);
+  await cluster.flotilla(["stop"]);
+}
+
+async function check(cluster: TestCluster, report: BugReport, manifests: string) {
+  const directory = mkdtempSync(join(cluster.home, "case-"));
+  const file = join(directory, "app.yaml");
+  writeFileSync(file, manifests);
+
+  const flags = [`--scenario=${report.scenario}`, `--request=${report.request}`];
+  const { code, stdout, stderr } = await cluster.tryFlotilla(
+    ["check", file, ...flags, `--report=${directory}`, "--output=json"],
+    { timeoutMs: TIMEOUT_MS },
+  );
+  assert.ok(stdout, stderr);
+  const { findings, scenarios }: Report = JSON.parse(stdout);
+  const titles = findings.map(
+    ({ cause, workload, certainty }) => `${cause}${workload ? ` (${workload})` : ""}, ${certainty}`,
+  );
+  return { code, verdict: scenarios[0]?.verdict, titles, stderr };
+}
+
+/** Asserts that the check reports the flaw of a case. */
+export async function checkFlaw(cluster: TestCluster, name: string): Promise<void> {
+  const report: BugReport = parse(readCaseFile(name, "report.yaml"));
+  const { code, titles, stderr } = await check(cluster, report, readCaseFile(name, "app.yaml"));
+  assert.deepEqual([code, titles[0]], [1, report.finding], stderr);
+}
+
+/** Asserts that the repaired twin of a case passes its scenario. */
+export async function checkTwin(cluster: TestCluster, name: string): Promise<void> {
+  const report: BugReport = parse(readCaseFile(name, "report.yaml"));
+  const repaired = applyPatch(readCaseFile(name, "app.yaml"), readCaseFile(name, "repair.diff"));
+  assert.ok(repaired, "repair.diff applies to app.yaml");
+
+  const { verdict, titles, stderr } = await check(cluster, report, repaired);
+  assert.deepEqual(titles, report.remains ? [report.remains] : [], stderr);
+  assert.ok(report.remains || verdict === "passed", stderr);
+}
