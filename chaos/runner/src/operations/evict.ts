@@ -70,7 +70,7 @@ export function evictPods(pods: readonly Stored<Pod>[], deps: OperationDeps): Pr
       }
       const names = budgets.map((budget) => budget.metadata.name);
       const problem = `${name} can't be evicted, because several PodDisruptionBudgets select it: ${nameList(names)}`;
-      throw new BlockedError(problem, { hasSeveralBudgets: true });
+      throw new BlockedError(problem, { hasSeveralBudgets: true }, { cause: error });
     });
     const budget = refusal && budgets.find(isExhausted);
     if (!budget) {

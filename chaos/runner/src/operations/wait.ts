@@ -19,8 +19,8 @@ export class BlockedError extends Error {
   override name = "BlockedError";
   readonly blocked: NonNullable<Problem["blocked"]>;
 
-  constructor(message: string, blocked: BlockedError["blocked"] = {}) {
-    super(message);
+  constructor(message: string, blocked: BlockedError["blocked"] = {}, options?: ErrorOptions) {
+    super(message, options);
     this.blocked = blocked;
   }
 }
