@@ -9,6 +9,7 @@ export {
   untilInterrupted,
 } from "./app.ts";
 export { requireConsent } from "./consent.ts";
+export type { LogEntry } from "./logs/excerpt.ts";
 export { countedSamples, isFailure, type Sample } from "./measure/samples.ts";
 export { EXIT_CODES, type Impact, type Problem, type Verdict } from "./measure/verdict.ts";
 export { findServedKind, formatApiVersion } from "./operations/kinds.ts";

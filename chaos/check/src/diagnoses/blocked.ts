@@ -70,7 +70,8 @@ const listSuspects = ({
   workloads,
 }: Evidence): readonly ObservedWorkload[] => (blocked.length > 0 || !hasRecovered ? workloads : []);
 
-function replaceBeforeSurging(workload: ObservedWorkload, evidence: Evidence): Hypothesis[] {
+/** Proposes a rollout without additional pods. */
+export function replaceBeforeSurging(workload: ObservedWorkload, evidence: Evidence): Hypothesis[] {
   if (!isRollout(evidence) || workload.kind !== "Deployment" || workload.replicas < 2) return [];
   const strategy = { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
   return [

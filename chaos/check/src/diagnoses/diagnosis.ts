@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import type { Problem, Sample } from "@flotilla/chaos-runner";
+import type { LogEntry, Problem, Sample } from "@flotilla/chaos-runner";
 import type { Behavior, Request, Workload } from "../model/application.ts";
 import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
@@ -13,6 +13,8 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached" | "baseline
   workloads: readonly ObservedWorkload[];
   /** The connections that were open or attempted during the run. */
   connections: readonly ConnectionRecord[];
+  /** An excerpt of the pods' logs, in chronological order and without the values of Secrets. */
+  logs: readonly LogEntry[];
   /** When the fault or operation began, and when it ended. */
   startMs: number;
   faultEndMs: number;

@@ -2,6 +2,7 @@
 import type { Sample } from "@flotilla/chaos-runner";
 import { classifyFailure, listContainers, type Workload } from "../model/application.ts";
 import type { ConnectionRecord, ContainerExit, Period, PodRecord } from "../model/records.ts";
+import { findErrorLine } from "../observe/exit-logs.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
 import { getSleepSeconds } from "./patches.ts";
 
@@ -115,8 +116,36 @@ export function takeBurst(failures: readonly Sample[]): Sample[] {
 /** Describes how a container has exited, for example as `exited with 1 ("connection refused")`. */
 export function describeExit({ reason, exitCode, logLine }: ContainerExit): string {
   if (reason === "OOMKilled") return "ran out of memory";
-  return `exited with ${exitCode}${logLine ? ` (${JSON.stringify(logLine)})` : ""}`;
+  return `exited with ${exitCode}${quoteLine(logLine)}`;
 }
+
+/** Returns the lines that some pods have logged in a period. */
+export const listLogLines = (
+  { logs }: Evidence,
+  pods: readonly PodRecord[],
+  { fromMs, toMs }: Period,
+): string[] =>
+  logs
+    .filter(({ atMs }) => fromMs <= atMs && atMs <= toMs)
+    .filter(({ source }) => pods.some(({ name }) => name === source))
+    .map(({ text }) => text);
+
+/** Formats a line of a log as a parenthesis that can end a clause, or as nothing if there is none. */
+export const quoteLine = (line: string | undefined): string =>
+  line ? ` (${JSON.stringify(line)})` : "";
+
+/** Quotes the last error that some pods have logged in a period, as `quoteLine` does. */
+export const quoteError = (
+  evidence: Evidence,
+  pods: readonly PodRecord[],
+  period: Period,
+): string => quoteLine(findErrorLine(listLogLines(evidence, pods, period)));
+
+/** Returns the second half of the wait for a recovery. Earlier errors may be from the fault itself. */
+export const getLatePeriod = ({ faultEndMs, endMs }: Evidence): Period => ({
+  fromMs: (faultEndMs + endMs) / 2,
+  toMs: endMs,
+});
 
 /** Names a container, by its pod's name alone if the pod has no other. */
 export const describeContainer = (workload: Workload, pod: PodRecord, container: string): string =>

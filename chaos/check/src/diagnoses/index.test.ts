@@ -54,6 +54,9 @@ const exitAt = (atMs: number, exitCode: number, reason = "Error") => [
   { container: "web", exitCode, reason, finishedMs: atMs, atMs: atMs + 400 },
 ];
 
+const logAt = ({ name }: PodRecord, atMs: number, text: string) =>
+  ({ source: name, atMs, kind: "log", text }) as const;
+
 /** A pod that is deleted after a second. */
 const deleted = (
   termination: Partial<PodRecord["termination"]> = {},
@@ -634,12 +637,53 @@ describe("dependencies", () => {
     );
 
     const connections = [lost, connect(old, 13_000, { client })];
-    const causes = diagnose(loseApi(client, { connections, hasRecovered: false }), failures);
+    const logs = [logAt(client, 5000, "error: refused"), logAt(client, 30_000, "error: NOSCRIPT")];
+    const causes = diagnose(loseApi(client, { connections, logs, hasRecovered: false }), failures);
     assert.deepEqual(
       causes.map(({ name }) => name),
-      ["dependency-unavailable", "unknown"],
+      ["no-recovery", "dependency-unavailable"],
     );
+    assert.match(causes[0]?.text ?? "", /^web kept failing \("error: NOSCRIPT"\), although it had/);
   });
+
+  test("a caller that remembers a failed lookup for long is slow to reconnect", () => {
+    const [client, server] = [createPod("web-1"), createPod("api-1")];
+    const workloads = [
+      createWorkload("web", { pods: [client] }),
+      createWorkload("api", { pods: [server] }),
+    ];
+    const connections = [-100, 30_000].map((atMs) => connect(server, atMs, { client }));
+    const evidence = createEvidence("dns-outage", undefined, workloads, { connections });
+    assert.equal(diagnose(evidence, failBetween(100, 29_900))[0]?.name, "slow-reconnection");
+  });
+});
+
+test("a new pod that stays unready may wait for the old one", () => {
+  const pod = createPod("web-new", { createdMs: 100, ready: [] });
+  const logs = [logAt(pod, 900, "waiting for the lock")];
+  const { text, spec } = diagnoseOne(
+    rollOut(pod, { blocked: BLOCKED, logs }),
+    [],
+    "startup-deadlock",
+  );
+  assert.match(text, /^web-new ran but didn't become ready \("waiting for the lock"\)/);
+  assert.equal(spec.strategy?.type, "Recreate");
+});
+
+test("of the pods that hang after a cold start, only the one that others wait for is blamed", () => {
+  const workloads = ["web", "api"].map((name) =>
+    createWorkload(name, { pods: [createPod(`${name}-1`, { createdMs: 100, ready: [] })] }),
+  );
+  const evidence = createEvidence("cold-start", undefined, workloads, { hasRecovered: false });
+  assert.equal(diagnoseOne(evidence, [], "startup-hangs").workload, "api");
+});
+
+test("failures between a pod's creation and its readiness are blamed on its start", () => {
+  const pod = createPod("web-new", { createdMs: 1000, ready: [[4000, Infinity]] });
+  const evidence = rollOut(pod, { connections: [connect(pod, 4100)] });
+  diagnoseOne(evidence, failBetween(2000, 6000, "HTTP 500"), "startup-disrupts-others");
+  diagnoseOne(evidence, failBetween(4100, 6000, "HTTP 500"), "ready-too-early");
+  diagnoseOne(evidence, failBetween(0, 500, "HTTP 500"), "unknown");
 });
 
 test("a pod that never becomes ready again is a finding, even if no request fails", () => {

@@ -23,8 +23,8 @@ import {
   undetectedCrash,
   undetectedNode,
 } from "./outages.ts";
-import { connectionLeak, noReconnection, slowReconnection } from "./reconnection.ts";
-import { crashLoop, livenessKillsStartup, startupDeadlock } from "./restarts.ts";
+import { connectionLeak, noReconnection, noRecovery, slowReconnection } from "./reconnection.ts";
+import { crashLoop, livenessKillsStartup, startupDeadlock, startupHangs } from "./restarts.ts";
 import {
   containerExitsEarly,
   errorsAfterSigterm,
@@ -37,7 +37,12 @@ import {
 } from "./shutdown.ts";
 import { staleAddresses } from "./stale-addresses.ts";
 import { staleConnections } from "./stale-connections.ts";
-import { noReadinessProbe, readyTooEarly, unreadyPodsPublished } from "./startup.ts";
+import {
+  noReadinessProbe,
+  readyTooEarly,
+  startupDisruptsOthers,
+  unreadyPodsPublished,
+} from "./startup.ts";
 import { unknown } from "./unknown.ts";
 
 /**
@@ -52,6 +57,7 @@ const DIAGNOSES = [
   livenessKillsStartup,
   crashLoop,
   startupDeadlock,
+  startupHangs,
   operationBlocked,
 
   staleAddresses,
@@ -61,6 +67,7 @@ const DIAGNOSES = [
   exitsWithoutDependency,
   connectionLeak,
   noReconnection,
+  noRecovery,
   slowReconnection,
   dependencyUnavailable,
 
@@ -73,6 +80,7 @@ const DIAGNOSES = [
   unreadyPodsPublished,
   noReadinessProbe,
   undetectedCrash,
+  startupDisruptsOthers,
   readyTooEarly,
 
   gracePeriodTooShort,

@@ -6,16 +6,18 @@ import { defineDiagnosis, type Evidence, explainEach, type ObservedWorkload } fr
 import {
   describeOutage,
   formatSeconds,
+  getLatePeriod,
   getShutdown,
   isReadyAt,
   listCallers,
   listConnectionsTo,
   PROXY_SYNC_MS,
+  quoteError,
   selectOverlapping,
   TOLERANCE_MS,
   takeBurst,
 } from "./evidence.ts";
-import { listStuckPods } from "./restarts.ts";
+import { explainsStuckPods, listStuckPods } from "./restarts.ts";
 
 /** A pool that grows by fewer connections than this may only be meeting its load. */
 const MIN_LEAKED = 5;
@@ -45,8 +47,8 @@ function countLeaked(own: readonly ConnectionRecord[], evidence: Evidence): numb
 }
 
 /**
- * Detects pools that have run dry: a pod has opened connection after connection during an outage
- * further downstream, still holds them, and opens no more although its requests fail.
+ * Detects pools that have run dry: a pod has opened connection after connection during a slowdown or
+ * an outage further downstream, still holds them, and opens no more although its requests fail.
  */
 export const connectionLeak = defineDiagnosis({
   name: "connection-leak",
@@ -55,7 +57,11 @@ export const connectionLeak = defineDiagnosis({
     const failures = all.filter(({ startMs }) => startMs > faultEndMs);
     if (hasRecovered || failures.length === 0) return [];
 
-    const intact = workloads.filter(({ id }) => scenario.target && id !== scenario.target);
+    // The connections to a slow dependency stay open, whereas those to a stopped one are closed.
+    const intact = workloads.filter(
+      ({ id }) =>
+        scenario.type === "dependency-slow" || (scenario.target && id !== scenario.target),
+    );
     return intact.flatMap((callee) => {
       const byClient = Map.groupBy(listConnectionsTo(evidence, callee), ({ client }) => client);
       return explainEach(listCallers(evidence, callee.id), (caller) => {
@@ -121,11 +127,48 @@ export const noReconnection = defineDiagnosis({
         return {
           workload: caller.id,
           failures: failures.filter(({ endMs }) => endMs >= loss.lostMs),
-          text: `${loss.pod.name} ${what} although ${callee.id} was ready for ${formatSeconds(endMs - Math.max(readyMs, loss.lostMs))}`,
+          text: `${loss.pod.name} ${what} although ${callee.id} was ready for ${formatSeconds(endMs - Math.max(readyMs, loss.lostMs))}${quoteError(evidence, [loss.pod], getLatePeriod(evidence))}`,
           advice: `The code must connect to ${callee.id} again when a connection closes or can't be opened, and retry without end. Look for a limit of retries, and for sessions or pooled connections that aren't released after an error.`,
         };
       });
     });
+  },
+});
+
+/**
+ * Detects callers that keep failing although their dependency is back, and they are connected to it.
+ * Their state no longer fits the dependency's, which only their log may show.
+ */
+export const noRecovery = defineDiagnosis({
+  name: "no-recovery",
+  explain(evidence, all) {
+    const { workloads, scenario, reached, faultEndMs, endMs, hasRecovered } = evidence;
+    const late = getLatePeriod(evidence);
+    if (hasRecovered || selectOverlapping(all, late).length === 0) return [];
+    if (explainsStuckPods(evidence)) return [];
+
+    const hit = workloads.filter(({ id }) => id === (scenario.target ?? id));
+    const explanations = hit.flatMap((callee) => {
+      const readyMs = Math.max(faultEndMs, getReadySinceMs(callee, evidence));
+      if (readyMs > late.fromMs) return [];
+      const usable = listConnectionsTo(evidence, callee).filter(
+        ({ isAccepted, end }) => isAccepted && (end?.atMs ?? Infinity) > late.fromMs,
+      );
+      const callers = listCallers(evidence, callee.id).filter(({ id }) => reached.includes(id));
+
+      return explainEach(callers, (caller) => {
+        const pods = caller.pods.filter((pod) => usable.some(({ client }) => client === pod));
+        if (pods.length === 0) return undefined;
+        return {
+          workload: caller.id,
+          failures: all.filter(({ startMs }) => startMs > faultEndMs),
+          text: `${caller.id} kept failing${quoteError(evidence, pods, late)}, although it had connections to ${callee.id}, which was ready for ${formatSeconds(endMs - readyMs)}`,
+          advice: `After an error, ${caller.id} must set up again what ${callee.id} may have forgotten, such as prepared statements, scripts, subscriptions, tokens or data. It must not keep the error, or the locks and pooled connections of failed requests.`,
+        };
+      });
+    });
+    // With several candidates, nothing shows which of them is to blame.
+    return explanations.length === 1 ? explanations : [];
   },
 });
 
@@ -177,7 +220,8 @@ export const slowReconnection = defineDiagnosis({
     const isColdStart = scenario.type === "cold-start";
     const isOutage = removesDependency(scenario) || isColdStart;
     const limitMs = isOutage ? MAX_PAUSE_MS.afterOutage : MAX_PAUSE_MS.otherwise;
-    const callees = workloads.filter(({ id }) => isColdStart || id === scenario.target);
+    const hitsAll = isColdStart || scenario.type === "dns-outage";
+    const callees = workloads.filter(({ id }) => hitsAll || id === scenario.target);
 
     return (hasRecovered ? callees : []).flatMap((callee) => {
       const failures = selectNeedless(evidence, callee, all);

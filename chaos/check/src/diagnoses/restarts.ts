@@ -3,6 +3,7 @@ import { isHeadless } from "@flotilla/api";
 import { listContainers } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import { removesDependency } from "../model/scenario.ts";
+import { findTellingLine } from "../observe/exit-logs.ts";
 import {
   defineDiagnosis,
   type Evidence,
@@ -10,7 +11,14 @@ import {
   type Hypothesis,
   type ObservedWorkload,
 } from "./diagnosis.ts";
-import { describeContainer, describeExit, isReadyAt, isRollout } from "./evidence.ts";
+import {
+  describeContainer,
+  describeExit,
+  isReadyAt,
+  isRollout,
+  listLogLines,
+  quoteLine,
+} from "./evidence.ts";
 import {
   NO_ACTION,
   patchContainer,
@@ -121,7 +129,8 @@ export const crashLoop = defineDiagnosis({
 });
 
 /** Proposes the ways in which a pod could stop waiting for another that waits for it. */
-function breakCycle(workload: ObservedWorkload, { calls }: Evidence): Hypothesis[] {
+function breakCycle(workload: ObservedWorkload, evidence: Evidence): Hypothesis[] {
+  const { calls, scenario, startMs } = evidence;
   const hypotheses: Hypothesis[] = [];
   const running = workload.pods.filter(({ termination }) => !termination);
   if (workload.kind === "StatefulSet" && running.length < workload.replicas) {
@@ -166,7 +175,21 @@ function breakCycle(workload: ObservedWorkload, { calls }: Evidence): Hypothesis
       ],
     });
   }
+
+  // The new pod may wait for a lock or a leadership that an old pod only gives up when it is replaced.
+  const isNewStuck = listStuckPods(evidence, workload).some(
+    ({ createdMs }) => createdMs >= startMs,
+  );
+  if (scenario.type === "rollout" && isNewStuck) {
+    hypotheses.push(...stopOldPodFirst(workload, evidence));
+  }
   return hypotheses;
+}
+
+/** Quotes what a pod has logged last since it was ready. */
+function quoteLastWords(evidence: Evidence, pod: PodRecord): string {
+  const period = { fromMs: getUnreadySinceMs(pod, evidence), toMs: Infinity };
+  return quoteLine(findTellingLine(listLogLines(evidence, [pod], period)));
 }
 
 export const startupDeadlock = defineDiagnosis({
@@ -182,14 +205,45 @@ export const startupDeadlock = defineDiagnosis({
       return {
         workload: workload.id,
         failures: all.filter(({ startMs }) => startMs > evidence.faultEndMs),
-        text: `${pod.name} ran but didn't become ready, and may wait for pods that can't start or be found before it is`,
+        text: `${pod.name} ran but didn't become ready${quoteLastWords(evidence, pod)}, and may wait for pods that wait for it`,
         hypotheses,
       };
     }).slice(0, 1),
 });
 
+/** Detects a container that has started again and keeps running, but doesn't become ready. */
+export const startupHangs = defineDiagnosis({
+  name: "startup-hangs",
+  isBlocking: true,
+  explain(evidence, all) {
+    // A pod that waits for a stuck one has no flaw of its own.
+    const others = [livenessKillsStartup, crashLoop, startupDeadlock];
+    if (others.some(({ explain }) => explain(evidence, []).length > 0)) return [];
+
+    const { calls, startMs, faultEndMs } = evidence;
+    const stuck = listStarted(evidence).filter((each) => listStuckPods(evidence, each).length > 0);
+    const waitsForOther = ({ id }: ObservedWorkload) =>
+      stuck.some((other) => calls.some(({ from, to }) => from === id && to === other.id));
+    const innermost = stuck.filter((workload) => !waitsForOther(workload));
+
+    return explainEach(innermost, (workload) => {
+      const pod = listStuckPods(evidence, workload).find(
+        ({ createdMs, exits }) => createdMs >= startMs || exits.some(({ atMs }) => atMs >= startMs),
+      );
+      if (!pod) return undefined;
+      return {
+        workload: workload.id,
+        failures: all.filter((failure) => failure.startMs > faultEndMs),
+        text: `${pod.name} didn't become ready after its new start${quoteLastWords(evidence, pod)}, although it had in the installation`,
+        advice:
+          "The container must not wait for what its previous run has left behind, such as a lock in a database or a registration, and must retry a dependency that isn't there yet. If it is only slow, raise limits.recovery.",
+      };
+    });
+  },
+});
+
 /** Returns whether one of these diagnoses says why a pod isn't ready. */
 export const explainsStuckPods = (evidence: Evidence): boolean =>
-  [livenessKillsStartup, crashLoop, startupDeadlock].some(
+  [livenessKillsStartup, crashLoop, startupDeadlock, startupHangs].some(
     ({ explain }) => explain(evidence, []).length > 0,
   );

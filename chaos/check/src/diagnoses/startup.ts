@@ -3,6 +3,8 @@ import type { Sample } from "@flotilla/chaos-runner";
 import { findBackends, findContainer } from "../model/application.ts";
 import type { ConnectionRecord, Period } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
+import { omitBackground } from "./background.ts";
+import { replaceBeforeSurging } from "./blocked.ts";
 import {
   defineDiagnosis,
   type Evidence,
@@ -11,6 +13,7 @@ import {
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
+  findTarget,
   formatSeconds,
   getShutdown,
   hasResponse,
@@ -21,6 +24,7 @@ import {
   listFailures,
   matchAttempts,
   PROXY_SYNC_MS,
+  quoteError,
   selectOverlapping,
   selectWorstPod,
   TOLERANCE_MS,
@@ -176,12 +180,16 @@ function delayReadiness(
   return [...probes, delay];
 }
 
+/** Returns when a request went wrong. One that has timed out hung from its beginning. */
+const getFailureMs = (failure: Sample): number =>
+  isTimeout(failure) ? failure.startMs : failure.endMs;
+
 /**
  * Returns whether a failure began while no pod of the workload had had its SIGTERM. In a rollout, an
  * old pod is deleted as soon as a new one is ready, so only its preStop hook tells the two apart.
  */
 function precedesShutdowns(workload: ObservedWorkload, failure: Sample): boolean {
-  const atMs = isTimeout(failure) ? failure.startMs : failure.endMs;
+  const atMs = getFailureMs(failure);
   return workload.pods
     .map((pod) => getShutdown(workload, pod))
     .every(({ fromMs, toMs }) => atMs < fromMs - TOLERANCE_MS || atMs > toMs);
@@ -234,5 +242,51 @@ export const readyTooEarly = defineDiagnosis({
         hypotheses: delayReadiness(workload, { port, durationMs }, evidence),
       };
     });
+  },
+});
+
+/**
+ * Detects new pods that make the running ones fail before they get any request themselves: they
+ * lock or migrate a table, clear a cache, or take the last connections of a database.
+ */
+export const startupDisruptsOthers = defineDiagnosis({
+  name: "startup-disrupts-others",
+  explain(evidence, all) {
+    const { scenario, workloads, startMs } = evidence;
+    const workload = findTarget(evidence);
+    if (!workload || (scenario.type !== "rollout" && scenario.type !== "scale-down")) return [];
+    const candidates = omitBackground(evidence, all).filter(
+      (failure) => hasResponse(failure) || isTimeout(failure),
+    );
+
+    const starts = workload.pods
+      .filter(({ createdMs }) => createdMs >= startMs)
+      .map((pod) => {
+        const readyMs = pod.readyPeriods[0]?.fromMs ?? Infinity;
+        const burst = takeBurst(candidates.filter((failure) => failure.endMs > pod.createdMs));
+        const [first] = burst;
+        const isCaused =
+          first !== undefined &&
+          burst.length >= MIN_BURST &&
+          getFailureMs(first) > pod.createdMs - TOLERANCE_MS &&
+          getFailureMs(first) < readyMs - TOLERANCE_MS;
+        return { pod, burst: isCaused ? burst : [] };
+      });
+    const shown = starts.find(({ burst: [first] }) => first && precedesShutdowns(workload, first));
+    const first = shown?.burst[0];
+    if (!shown || !first) return [];
+
+    const period = { fromMs: first.startMs, toMs: shown.burst.at(-1)?.endMs ?? first.endMs };
+    const others = workloads.flatMap(({ pods }) => pods).filter((pod) => pod !== shown.pod);
+    return [
+      {
+        workload: workload.id,
+        failures: [...new Set(starts.flatMap(({ burst }) => burst))],
+        text: `the running pods began to fail with "${first.error}"${quoteError(evidence, others, period)} while ${shown.pod.name} started, before it was ready`,
+        hypotheses: replaceBeforeSurging(workload, evidence),
+        advice:
+          "A starting pod must leave alone what the running pods use. Look for migrations that lock or drop tables, caches and files that it clears, and limits of connections that it uses up.",
+      },
+    ];
   },
 });

@@ -8,7 +8,7 @@ import {
   type Hypothesis,
   type ObservedWorkload,
 } from "./diagnosis.ts";
-import { findTarget, formatSeconds, listConnectionsTo } from "./evidence.ts";
+import { findTarget, formatSeconds, listConnectionsTo, quoteError } from "./evidence.ts";
 import { addReadinessProbe, tryHooks } from "./patches.ts";
 import { explainsStuckPods, listStuckPods } from "./restarts.ts";
 
@@ -38,7 +38,11 @@ export const unknown = defineDiagnosis({
     if (first) {
       const when =
         first.endMs < startMs ? "before it began" : `after ${formatSeconds(first.endMs - startMs)}`;
-      facts.push(`the first failed ${when} with "${first.error}"`);
+      const pods = workloads.flatMap((workload) => workload.pods);
+      const period = { fromMs: first.startMs, toMs: (failures.at(-1) ?? first).endMs };
+      facts.push(
+        `the first failed ${when} with "${first.error}"${quoteError(evidence, pods, period)}`,
+      );
     }
 
     if (!hasRecovered && blocked.length === 0) {

@@ -1,4 +1,4 @@
-// Finds out from their logs why containers have exited.
+// Finds the lines of logs that say why containers have exited or don't work.
 import { beforeFirst } from "@flotilla/base";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import type { PodRecord } from "../model/records.ts";
@@ -27,11 +27,15 @@ function mask(line: string): string {
     .toWellFormed();
 }
 
-/** Returns the last line of a log that looks like an error, or else its last line. */
-export function findTellingLine(log: string, redact: Redact): string | undefined {
-  const lines = redact(log).trimEnd().split("\n").slice(-MAX_LINES);
-  const line = lines.findLast((each) => ERROR.test(each) && !FRAME.test(each)) ?? lines.at(-1);
-  return mask(line ?? "") || undefined;
+/** Returns the last of some lines that looks like an error, without credentials. */
+export function findErrorLine(lines: readonly string[]): string | undefined {
+  const line = lines.findLast((each) => ERROR.test(each) && !FRAME.test(each));
+  return line && mask(line);
+}
+
+/** Returns the last of some lines that looks like an error, or else the last line. */
+export function findTellingLine(lines: readonly string[]): string | undefined {
+  return findErrorLine(lines.slice(-MAX_LINES)) ?? (mask(lines.at(-1) ?? "") || undefined);
 }
 
 /**
@@ -51,7 +55,7 @@ export async function quoteOutputs(
     if (!exit) continue;
     // The finding is the same without the line, for example if the pod's node is down.
     const log = await readLog(namespace, name, exit.container, { previous: true }).catch(() => "");
-    exit.logLine = findTellingLine(log, redact);
+    exit.logLine = findTellingLine(redact(log).trimEnd().split("\n"));
   }
 
   // This comes last, because the recorder sets the field again while the logs are read.

@@ -6,7 +6,8 @@ import { countedSamples, isFailure } from "@flotilla/chaos-runner";
 import { loadText } from "@flotilla/process";
 import type { Copy } from "../copies/copies.ts";
 import type { Evidence } from "../diagnoses/diagnosis.ts";
-import { diagnose } from "../diagnoses/index.ts";
+import { isTimeout } from "../diagnoses/evidence.ts";
+import { type Cause, diagnose } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
 import {
   AS_WRITTEN,
@@ -101,6 +102,7 @@ function collectEvidence(
     connections: recorder
       .listConnections(steadyMs)
       .filter(({ server }) => namespaces.includes(server.namespace)),
+    logs: run.logs.entries.filter(({ kind }) => kind === "log"),
     startMs,
     faultEndMs: faultsEndedMs,
     endMs,
@@ -125,6 +127,10 @@ function redact(behavior: Behavior): Behavior {
   });
   return { ...behavior, requests };
 }
+
+/** Returns whether a lack of CPU looks the same as a cause. A starting pod takes CPU from the others. */
+const mayBeStarvation = (cause: Cause): boolean =>
+  isVague(cause) || (cause.name === "startup-disrupts-others" && cause.failures.every(isTimeout));
 
 /** Returns why a run without a finding is inconclusive, or undefined if it has passed. */
 export function findDoubt(
@@ -213,7 +219,7 @@ export async function runScenario(
   }
   const flaws = listFlaws(result).filter(({ accepted }) => !accepted);
   if (flaws.length > 0) {
-    const isExcused = disturbance && flaws.every(isVague) && !result.isDown;
+    const isExcused = disturbance && flaws.every(mayBeStarvation) && !result.isDown;
     return isExcused
       ? { ...result, verdict: "inconclusive", remark: disturbance }
       : { ...result, verdict: "failed" };

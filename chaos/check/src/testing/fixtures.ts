@@ -114,6 +114,7 @@ export function createEvidence(
     calls: [{ from: "web", to: "api" }],
     reached: ["web", "api"],
     connections: [],
+    logs: [],
     startMs: 0,
     faultEndMs: 10_000,
     endMs: 40_000,
