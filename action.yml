@@ -24,6 +24,9 @@ inputs:
   check:
     description: The path of manifests, a kustomization or a Helm chart on which to run `flotilla check`, in a temporary cluster that reaches nothing outside. Its report becomes the job's summary, and the step fails unless it passes in full.
     default: ""
+  check-from:
+    description: The old version, from which `check` also tests the upgrade and the rollback. It is a Git revision, a directory, a chart, or `base` for the commit on which the pull request is based.
+    default: ""
   check-options:
     description: Further options of `flotilla check`, separated by spaces, such as `--request=/cart` or `--allow-egress=api.example.com`.
     default: ""

@@ -15,4 +15,7 @@ case $(cat "/proc/$PPID/comm" 2>/dev/null) in
   *) FLOTILLA_COMMAND=flotilla ;;
 esac
 export FLOTILLA_COMMAND
+# The workspace belongs to the host's user, and Git wouldn't read another user's repository for `check`.
+export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=safe.directory GIT_CONFIG_VALUE_0=/workspace
+export GIT_CONFIG_KEY_1=safe.directory GIT_CONFIG_VALUE_1='/workspace/*'
 exec node /opt/flotilla/dist/cli.mjs "$@"

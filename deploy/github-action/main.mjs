@@ -7,9 +7,10 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 const input = (name) => (process.env[`INPUT_${name.toUpperCase()}`] ?? "").trim();
 const words = (name) => input(name).split(/\s+/).filter(Boolean);
@@ -77,10 +78,35 @@ appendTo("GITHUB_PATH", bin);
 appendTo("GITHUB_ENV", `KUBECONFIG=${kubeconfig}`);
 appendTo("GITHUB_OUTPUT", `kubeconfig=${kubeconfig}`);
 
+/** Returns the flag `--from`. A checkout is usually shallow, so the base of a pull request is fetched. */
+function chooseOldVersion() {
+  const from = input("check-from");
+  if (from !== "base") return from ? [`--from=${from}`] : [];
+
+  const event = JSON.parse(readFileSync(process.env.GITHUB_EVENT_PATH, "utf8"));
+  const base = event.pull_request?.base.sha;
+  if (!base) {
+    console.log("::warning::The upgrade isn't checked, because this is no pull request.");
+    return [];
+  }
+  const path = input("check");
+  const git = ["-C", statSync(path).isDirectory() ? path : dirname(path)];
+  const isPresent = spawnSync("git", [...git, "cat-file", "-e", base]).status === 0;
+  if (!isPresent) run("git", [...git, "fetch", "--depth=1", "origin", base]);
+  return [`--from=${base}`];
+}
+
 if (input("check")) {
   const reports = join(dir, "reports");
   mkdirSync(reports, { recursive: true });
-  const flags = ["--name", name, "--report", reports, ...words("check-options")];
+  const flags = [
+    "--name",
+    name,
+    "--report",
+    reports,
+    ...chooseOldVersion(),
+    ...words("check-options"),
+  ];
 
   run(command, ["check", ...flags, "--", input("check")], () => {
     // There is none if the application didn't start.

@@ -131,10 +131,22 @@ replacements:
 export const CHECK_CONFIG = `
 apiVersion: flotilla.dev/v1alpha1
 kind: Check
-requests: [{host: web, port: 80, path: /cart, method: POST, headers: {a: b}, body: x, status: 200}]
+requests:
+  - {host: web, port: 80, path: /cart, method: POST, headers: {a: b}, body: "{{id}}", status: 200}
+  - {path: /chat, websocket: {send: hello}, login: {path: /login, body: x, token: a.b}}
+  - {grpc: {method: shop.Cart/Get, message: {id: 1}, proto: shop.proto}, contains: x}
+processed: {request: {path: "/jobs/{{id}}"}, consumers: [worker], timeout: 10s}
 perSecond: 10
 limits: {timeout: 2s, recovery: 30s, failedRequests: 1}
 accept: [{cause: no-prestop, workload: web, reason: known}]
+`;
+
+export const PROTO = `
+syntax = "proto3";
+package shop;
+service Cart { rpc Get(Query) returns (Item); }
+message Query { repeated Item items = 1; map<string, string> labels = 2; }
+message Item { int32 id = 1; }
 `;
 
 export const KUBECONFIG = `

@@ -43,6 +43,7 @@ import { toIdleObjects } from "../../chaos/check/src/dry-run.ts";
 import { readSource } from "../../chaos/check/src/explore/experiment-file.ts";
 import { readConfig } from "../../chaos/check/src/input/config.ts";
 import { readManifests } from "../../chaos/check/src/input/manifests.ts";
+import { readProtoFile, serializeMessage } from "../../chaos/check/src/plan/grpc.ts";
 import { findHostAccess } from "../../chaos/experiment/src/file/host-access.ts";
 import { readExperiment } from "../../chaos/experiment/src/file/read.ts";
 import { compare } from "../../chaos/runner/src/report/compare.ts";
@@ -289,7 +290,7 @@ export const TARGETS: Record<string, Target> = {
   },
 
   manifests: {
-    inputs: ["check <path>"],
+    inputs: ["check <path>", "check --from"],
     runs: 100,
     write: createTextFileWriter(
       "app.yaml",
@@ -316,6 +317,13 @@ export const TARGETS: Record<string, Target> = {
     runs: 30,
     write: createTextFileWriter("check.yaml", [seeds.CHECK_CONFIG]),
     read: (path) => readConfig({ name: path, text: readUserText(path) }, []),
+  },
+
+  "proto files": {
+    inputs: ["check --config"],
+    runs: 30,
+    write: createTextFileWriter("shop.proto", [seeds.PROTO]),
+    read: (path) => serializeMessage(readProtoFile(path), "shop.Cart/Get", { items: [{ id: 1 }] }),
   },
 
   experiments: {

@@ -161,7 +161,10 @@ const unused: Plugin = {
   name: "unused",
   setup(build) {
     const empty = ({ path }: OnResolveArgs) => ({ path, namespace: "unused" });
-    build.onResolve({ filter: /^(ssh2|protobufjs|@grpc\/proto-loader|thread-stream)$/ }, empty);
+    build.onResolve({ filter: /^(ssh2|@grpc\/proto-loader|thread-stream)$/ }, empty);
+    build.onResolve({ filter: /^protobufjs$/ }, (file) =>
+      file.importer.includes("/node_modules/") ? empty(file) : undefined,
+    );
     build.onResolve({ filter: /^@grpc\/grpc-js$/ }, (file) =>
       file.importer.includes("/dockerode/") ? empty(file) : undefined,
     );

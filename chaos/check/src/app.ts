@@ -20,6 +20,7 @@ import type { BaseDeps } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import { type Adaptation, adapt, describeSubstitution } from "./adapt/index.ts";
+import { adaptUpgrade } from "./adapt/upgrade.ts";
 import { type CheckDeps, runCheck } from "./check.ts";
 import { describeObject } from "./copies/relocate.ts";
 import { runDry } from "./dry-run.ts";
@@ -28,6 +29,7 @@ import { readConfig } from "./input/config.ts";
 import { type Manifest, readManifests } from "./input/manifests.ts";
 import { readNamespace } from "./input/namespace.ts";
 import { readPrerequisites } from "./input/references.ts";
+import { type OldVersion, readUpgrade, type UpgradeManifests } from "./input/versions.ts";
 import { SCENARIO_TYPES } from "./model/scenario.ts";
 import { writeCheckReport } from "./report/files.ts";
 import { toJson } from "./report/machine-readable.ts";
@@ -58,6 +60,8 @@ export interface CheckRequest {
   /** The user's cluster, if there is one. It is only read. */
   source: ClusterAccess | undefined;
   helmArgs: string[];
+  /** The version to upgrade from, if there is one. */
+  oldVersion: OldVersion | undefined;
   configFile: string | undefined;
   requests: string[];
   scenarios: string[];
@@ -109,11 +113,15 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
     throw new Error(`--scenario ${unknown}: use one of ${SCENARIO_TYPES.join(", ")}`);
   }
 
-  const read = await readObjects(options, name, deps);
-  const adaptation = adapt(
-    { ...read, namespace, config },
-    { nowMs: deps.clock.now(), random: deps.random },
-  );
+  const needsOld = options.scenarios.find((word) => word === "upgrade" || word === "rollback");
+  if (needsOld && !options.oldVersion) throw new Error(`--scenario ${needsOld} needs --from`);
+
+  const { versions, ...read } = await readObjects(options, name, deps);
+  const input = { ...read, namespace, config };
+  const env = { nowMs: deps.clock.now(), random: deps.random };
+  const adaptation = versions
+    ? adaptUpgrade(input, versions, env)
+    : { ...adapt(input, env), upgrade: undefined };
   return { ...adaptation, name, config, commit: path && (await describeCommit(path)) };
 }
 
@@ -122,10 +130,10 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
  * from there, such as CRDs.
  */
 async function readObjects(
-  { path, recursive, namespace = "default", helmArgs, source }: CheckRequest,
+  { path, recursive, namespace = "default", helmArgs, oldVersion, source }: CheckRequest,
   release: string,
   deps: AppDeps,
-): Promise<{ manifests: Manifest[]; prerequisites: KubeObject[] }> {
+): Promise<{ manifests: Manifest[]; prerequisites: KubeObject[]; versions?: UpgradeManifests }> {
   if (source && !path) {
     const { objects, prerequisites } = await readSource(source, deps, (api, kinds) =>
       readApplication(api, kinds, namespace),
@@ -136,22 +144,23 @@ async function readObjects(
     };
   }
 
-  const manifests = await readManifests(
-    { path: path ?? "", recursive, namespace, release, helmArgs, variables: deps.variables },
-    deps.kubectl,
-  );
-  if (!source) return { manifests, prerequisites: [] };
+  const { variables, kubectl } = deps;
+  const files = { path: path ?? "", recursive, namespace, release, helmArgs, variables };
+  const manifests = await readManifests(files, kubectl);
+  const versions = oldVersion && (await readUpgrade(files, manifests, oldVersion, kubectl));
+  if (!source) return { manifests, versions, prerequisites: [] };
   try {
-    const read = () => readSource(source, deps, async () => manifests.map(({ object }) => object));
+    const objects = [...manifests, ...(versions?.old ?? [])].map(({ object }) => object);
+    const read = () => readSource(source, deps, async () => objects);
     const { prerequisites } = await withTimeout(deps.clock, SOURCE_TIMEOUT_MS, (signal) =>
       raceAbort(signal, read()),
     );
-    return { manifests, prerequisites };
+    return { manifests, versions, prerequisites };
   } catch (error) {
     deps.printErr(
       `Your cluster can't be read, so the check runs without its classes and CRDs: ${errorMessage(error)}\n`,
     );
-    return { manifests, prerequisites: [] };
+    return { manifests, versions, prerequisites: [] };
   }
 }
 
@@ -234,13 +243,17 @@ export async function checkOnCluster(
 
   // Each experiment gets its own client. It follows the logs of its pods, which would use up the
   // connections of a shared one.
-  const runExperiment: CheckDeps["runExperiment"] = async (experiment, text, signal) => {
+  const runExperiment: CheckDeps["runExperiment"] = async (
+    { experiment, text, applyManifests, onAcknowledged },
+    signal,
+  ) => {
     const connection = connect();
     const quiet = { print() {}, showInDashboard() {} };
+    const requests = { ...connection.requests, onAcknowledged };
     const path = `${experiment.metadata.name}.yaml`;
     const { outcome } = await runFile(
       { path, text, experiment },
-      { ...deps, ...connection, ...quiet, signal },
+      { ...deps, ...connection, ...quiet, requests, applyManifests, signal },
     ).finally(connection.close);
     return outcome;
   };

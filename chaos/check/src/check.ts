@@ -1,25 +1,32 @@
-import type { Pod } from "@flotilla/api";
+import type { KubeObject, Pod } from "@flotilla/api";
 import { errorMessage, formatDuration, rfc3339 } from "@flotilla/base";
 import { durationToMs } from "@flotilla/chaos-experiment";
-import type { ClusterConnection } from "@flotilla/chaos-runner";
+import type { ClusterConnection, Outcome } from "@flotilla/chaos-runner";
 import { describeBlockedEgress, type Fact, formatCount, formatFacts } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
 import type { StatusReply } from "@flotilla/rpc/control";
 import type { Adaptation } from "./adapt/index.ts";
+import { changesNothing } from "./adapt/upgrade.ts";
 import { findCopyProblem } from "./copies/conflicts.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
-import { CopyPool, type CopyPoolDeps, limitLanes } from "./copies/pool.ts";
-import { listNamespaces } from "./copies/relocate.ts";
-import type { CheckConfig } from "./input/config.ts";
+import { CopyPool, type CopyPoolDeps, limitLanes, MAIN_LANE } from "./copies/pool.ts";
+import { applyPatches, listNamespaces } from "./copies/relocate.ts";
+import type { Patch } from "./diagnoses/diagnosis.ts";
+import { type CheckConfig, isIdentified } from "./input/config.ts";
 import { type Behavior, describeRequest, describeWorkloads } from "./model/application.ts";
-import type { Scenario } from "./model/scenario.ts";
+import type { Job } from "./model/records.ts";
+import { changesVersion, type Scenario } from "./model/scenario.ts";
+import type { Upgrade } from "./model/upgrade.ts";
 import { Recorder } from "./observe/recorder.ts";
+import { createLoad } from "./plan/calibrate.ts";
+import { resolveRequest } from "./plan/entry-points.ts";
 import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
 import {
   chooseRequests,
   type LearnDeps,
   learnBehavior,
+  learnOldBehavior,
   tryRequest,
   waitForProxies,
 } from "./plan/learn.ts";
@@ -38,7 +45,19 @@ import {
   listFlaws,
   type ScenarioResult,
 } from "./run/result.ts";
-import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
+import { type ExperimentRun, runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
+import {
+  chooseComparison,
+  isOnlyInUpgrade,
+  judgeAge,
+  type OldCopy,
+  runUpgrade,
+  withdrawIfRepaired,
+} from "./run/upgrade.ts";
+import { WorkTracker } from "./run/work.ts";
+
+/** How long a copy gets jobs before its scenarios, to show that it does them. */
+const WORK_CONTROL_MS = 1000;
 
 export interface CheckInput
   extends Pick<Adaptation, "objects" | "substitutions" | "upgradeHooks" | "skippedWorkloads"> {
@@ -46,6 +65,8 @@ export interface CheckInput
   name: string;
   /** The commit of the manifests, if they are in a Git repository. */
   commit: string | undefined;
+  /** The upgrade from the old version, with `--from`. */
+  upgrade: Upgrade | undefined;
   config: CheckConfig;
   /** The names or types of the scenarios to run. If the list is empty, all run. */
   scenarios: readonly string[];
@@ -57,9 +78,7 @@ export interface CheckInput
 }
 
 export interface CheckDeps extends BaseDeps, ClusterConnection {
-  runExperiment: (
-    ...args: [...Parameters<ScenarioDeps["runExperiment"]>, AbortSignal]
-  ) => ReturnType<ScenarioDeps["runExperiment"]>;
+  runExperiment: (input: ExperimentRun, signal: AbortSignal) => Promise<Outcome>;
   /** Shows progress. */
   print: (text: string) => void;
   signal: AbortSignal;
@@ -80,6 +99,7 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
 
     try {
       await check.runScenarios(scenarios, copy, behavior);
+      await check.compareWithOldVersion(behavior);
       if (input.provesFixes) await check.testHypotheses(scenarios, behavior);
     } catch (error) {
       if (!deps.signal.aborted) throw error;
@@ -91,7 +111,9 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
 }
 
 function describeLoad({ requests, baseline }: Behavior, config: CheckConfig): Fact[] {
-  if (requests.length === 0) return [["Requests", "none, because no Service has an HTTP port"]];
+  if (requests.length === 0) {
+    return [["Requests", "none, because no Service serves HTTP or gRPC"]];
+  }
 
   const { perSecond, failures, medianMs } = baseline;
   const limit =
@@ -106,6 +128,9 @@ function describeLoad({ requests, baseline }: Behavior, config: CheckConfig): Fa
     ],
   ];
 }
+
+const omitChanges = (scenarios: readonly Scenario[]): Scenario[] =>
+  scenarios.filter((scenario) => !changesVersion(scenario));
 
 /** Returns the images of the containers, with the beginning of the registry's digest. */
 function listRunningImages(pods: readonly Pod[]): string[] {
@@ -133,11 +158,16 @@ class Check {
   /** The IDs of the findings that have been printed. */
   private readonly announced = new Set<string>();
   private facts: Fact[] = [];
-  private readonly skippedRequests: string[] = [];
+  private readonly skippedRequests = new Set<string>();
   private images: string[] = [];
   private maxLanes = 1;
   /** The most recent `Lanes`. Their main copy must be removed before the next ones start. */
   private lanes: Lanes | undefined;
+  private work: WorkTracker | undefined;
+  /** The jobs that a copy has got while its behavior was learned. */
+  private readonly backlog: Job[] = [];
+  /** What was learned from the first copy of the old version. */
+  private oldBehavior: Behavior | undefined;
   private results: ScenarioResult[] = [];
   private findings: Finding[] = [];
 
@@ -185,7 +215,11 @@ class Check {
       if (requests.length > 0) {
         this.progress("Calibrating the load, and running it without a fault");
       }
-      return { copy, behavior: await learnBehavior(requests, config, copy, this.learnDeps) };
+      const behavior = await learnBehavior(requests, config, copy, this.learnDeps);
+      this.work = this.createWorkTracker(copy, behavior);
+      await this.waitForBacklog(copy);
+      await this.requireWorkDone(copy, behavior);
+      return { copy, behavior };
     } catch (error) {
       if (this.deps.signal.aborted) throw error;
       throw new Error(await diagnose(errorMessage(error), deployed), { cause: error });
@@ -194,8 +228,12 @@ class Check {
 
   /** Chooses the scenarios, and prints the plan. */
   plan({ workloads }: Copy, behavior: Behavior): Scenario[] {
-    const { config, objects } = this.input;
-    const scenarios = selectScenarios(listScenarios(workloads, behavior), this.input.scenarios);
+    const { config, objects, upgrade } = this.input;
+    const all = listScenarios(workloads, behavior, { hasOldVersion: upgrade !== undefined });
+    const scenarios = selectScenarios(all, this.input.scenarios);
+    if (upgrade && changesNothing(upgrade)) {
+      this.note("Both versions have the same objects, so the upgrade only runs their hooks");
+    }
 
     const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
     const problem = findCopyProblem(objects);
@@ -210,11 +248,15 @@ class Check {
     const pace = this.maxLanes > 1 ? `up to ${this.maxLanes} at a time` : "one at a time";
     this.facts = [
       ["Workloads", describeWorkloads(workloads)],
+      ...(upgrade ? [["Old version", upgrade.origin] as Fact] : []),
       ...describeLoad(behavior, config),
       [
         "Calls",
         behavior.calls.map(({ from, to }) => `${from} -> ${to}`).join(", ") || "none were seen",
       ],
+      ...(config.processed
+        ? [["Consumers", behavior.consumers.join(", ") || "none were seen"] as Fact]
+        : []),
       ["Scenarios", `${scenarios.length}, ${pace}${problem ? `, because ${problem}` : ""}`],
     ];
 
@@ -235,16 +277,44 @@ class Check {
       await this.deps.control.ensurePauseImage();
     }
 
-    const pool = new CopyPool(this.input.objects, this.createPoolDeps(behavior), copy);
-    const lanes = new Lanes(pool, this.createLanesDeps(behavior));
-    this.lanes = lanes;
+    const lanes = this.openLanes(this.input.objects, behavior, copy);
+    let changes: ScenarioResult[] = [];
     try {
-      this.results = await lanes.runAll(scenarios);
+      changes = await this.runChanges([], scenarios, behavior);
+      this.results = [...changes, ...(await lanes.runAll(omitChanges(scenarios)))];
     } catch (error) {
-      this.results = lanes.listFinalResults();
+      this.results = [...changes, ...lanes.listFinalResults()];
       throw error;
     } finally {
       this.findings = listFindings(this.results);
+    }
+  }
+
+  /** Repeats the findings' scenarios with the old version, to tell which findings are new. */
+  async compareWithOldVersion(behavior: Behavior): Promise<void> {
+    const { upgrade } = this.input;
+    if (!upgrade) return;
+    for (const finding of this.findings) finding.age = isOnlyInUpgrade(finding) ? "new" : "unknown";
+    const open = this.findings.filter(({ age, cause }) => age === "unknown" && !cause.accepted);
+    if (open.length === 0) return;
+
+    this.progress("Looking for the findings in the old version");
+    await this.lanes?.close();
+    const old = await this.deployOld(upgrade.oldObjects, behavior).catch((error) => {
+      this.deps.signal.throwIfAborted();
+      this.note(`The old version doesn't work: ${errorMessage(error)}`);
+    });
+    if (!old) return;
+
+    const available = listScenarios(old.copy.workloads, old.behavior);
+    const chosen = new Map(open.map((finding) => [finding, chooseComparison(finding, available)]));
+    const results = await this.openLanes(upgrade.oldObjects, old.behavior, old.copy).runAll(
+      available.filter((scenario) => [...chosen.values()].includes(scenario)),
+    );
+    for (const [finding, scenario] of chosen) {
+      const result = results.find((each) => each.scenario === scenario);
+      finding.age = judgeAge(finding, result, old.copy.workloads);
+      withdrawIfRepaired(finding, this.results);
     }
   }
 
@@ -255,28 +325,25 @@ class Check {
         this.progress(
           `Trying ${attempts.map(({ hypothesis }) => hypothesis.change).join(", and ")}`,
         ),
-      rerun: async (objects, selected) => {
+      rerun: async (patches, selected) => {
         await this.lanes?.close();
-        const pool = new CopyPool(objects, this.createPoolDeps(behavior));
-        this.lanes = new Lanes(pool, this.createLanesDeps(behavior));
-        return this.lanes.runAll(selected);
+        const lanes = this.openLanes(applyPatches(this.input.objects, patches), behavior);
+        const changes = await this.runChanges(patches, selected, behavior);
+        return [...changes, ...(await lanes.runAll(omitChanges(selected)))];
       },
     });
     acceptConclusions(this.findings, this.results, this.input.config);
   }
 
   async buildReport({ workloads }: Copy, behavior: Behavior): Promise<Report> {
-    const { name, commit, config, substitutions } = this.input;
-    const gaps = listGaps(
-      {
-        ...this.input,
-        skippedRequests: this.skippedRequests,
-        workloads,
-        behavior,
-        results: this.results,
-      },
-      config,
-    );
+    const { name, commit, substitutions } = this.input;
+    const gaps = listGaps({
+      ...this.input,
+      skippedRequests: [...this.skippedRequests],
+      workloads,
+      behavior,
+      results: this.results,
+    });
     const results = markPartial(this.results, gaps);
 
     const { clock, control, signal } = this.deps;
@@ -311,6 +378,91 @@ class Check {
     this.finished.abort();
   }
 
+  private createWorkTracker({ workloads }: Copy, { requests }: Behavior): WorkTracker | undefined {
+    const { config, objects } = this.input;
+    const { processed } = config;
+    if (!processed) return undefined;
+    const request =
+      processed.request && resolveRequest(processed.request, requests, objects, workloads);
+    const listPods = () => this.recorder.view.pods.lister.list();
+    return new WorkTracker(processed, request, { ...this.deps, ...this.learnDeps, listPods });
+  }
+
+  private async waitForBacklog(copy: Copy): Promise<void> {
+    await this.work?.follow(this.backlog.splice(0), copy);
+  }
+
+  /**
+   * Hands a copy a few jobs, and waits for them. That shows that its consumers are running.
+   * @throws Error unless each is done once
+   */
+  private async requireWorkDone(copy: Copy, { requests, baseline }: Behavior): Promise<void> {
+    const identified = requests.filter(isIdentified);
+    if (!this.work || identified.length === 0) return;
+
+    const jobs: Job[] = [];
+    const onAcknowledged = (id: string) => jobs.push(id);
+    const deps = { ...this.learnDeps, requests: { ...this.deps.requests, onAcknowledged } };
+    await createLoad(identified, copy.placement, deps)(baseline.perSecond, WORK_CONTROL_MS);
+    await this.work.requireDone(jobs, copy);
+  }
+
+  /** @param main a copy of these objects that is ready, if there is one */
+  private openLanes(objects: readonly KubeObject[], behavior: Behavior, main?: Copy): Lanes {
+    const pool = new CopyPool(objects, this.createPoolDeps(behavior), main);
+    this.lanes = new Lanes(pool, this.createLanesDeps(behavior));
+    return this.lanes;
+  }
+
+  /** Runs those of some scenarios that change the version. Both versions get the patches. */
+  private async runChanges(
+    patches: readonly Patch[],
+    scenarios: readonly Scenario[],
+    behavior: Behavior,
+  ): Promise<ScenarioResult[]> {
+    const { upgrade } = this.input;
+    const changes = scenarios.filter(changesVersion);
+    if (!upgrade || changes.length === 0) return [];
+
+    await this.lanes?.close();
+    const patched = {
+      ...upgrade,
+      oldObjects: applyPatches(upgrade.oldObjects, patches),
+      newObjects: applyPatches(upgrade.newObjects, patches),
+    };
+    return runUpgrade(changes, patched, {
+      ...this.deps,
+      copies: this.copies,
+      hookTimeoutMs: this.input.timeoutMs,
+      deployOld: (objects) => this.deployOld(objects, behavior),
+      createScenarioDeps: (oldBehavior) => this.createScenarioDeps(oldBehavior),
+      onResult: (result) => this.printResult(result, true),
+    });
+  }
+
+  /** @throws Error if the copy doesn't start or respond. It has been removed then */
+  private async deployOld(objects: readonly KubeObject[], behavior: Behavior): Promise<OldCopy> {
+    this.progress("Deploying the old version");
+    const deps = { ...this.createPoolDeps(behavior), timeoutMs: this.input.timeoutMs };
+    const pool = new CopyPool(objects, {
+      ...deps,
+      verify: async (copy, origin) => {
+        if (this.oldBehavior) return this.createPoolDeps(this.oldBehavior).verify?.(copy, origin);
+        this.oldBehavior = await learnOldBehavior(behavior, copy, this.learnDeps);
+        await this.waitForBacklog(copy);
+        await this.requireWorkDone(copy, this.oldBehavior);
+      },
+    });
+
+    try {
+      const copy = await pool.prepare(MAIN_LANE);
+      return { copy, behavior: this.oldBehavior ?? behavior };
+    } catch (error) {
+      if (!this.deps.signal.aborted) await pool.remove(MAIN_LANE);
+      throw error;
+    }
+  }
+
   private createPoolDeps(behavior: Behavior): CopyPoolDeps {
     const recoveryMs = getRecoveryMs(this.input.config, behavior);
     const timeoutMs = 2 * recoveryMs;
@@ -327,23 +479,26 @@ class Check {
             isExpected: true,
           });
         }
+        await this.requireWorkDone(copy, behavior);
         this.requireIndependence(copy);
       },
     };
   }
 
-  private createLanesDeps(behavior: Behavior): LanesDeps {
-    const { config } = this.input;
-    const { signal } = this.deps;
-    const scenarioDeps: ScenarioDeps = {
-      config,
+  private createScenarioDeps(behavior: Behavior): ScenarioDeps {
+    return {
+      config: this.input.config,
       behavior,
       workers: this.listWorkers(),
       recorder: this.recorder,
+      work: this.work,
       readLog: this.deps.requests.readLog,
-      runExperiment: (experiment, text) => this.deps.runExperiment(experiment, text, signal),
+      runExperiment: (input) => this.deps.runExperiment(input, this.deps.signal),
     };
+  }
 
+  private createLanesDeps(behavior: Behavior): LanesDeps {
+    const scenarioDeps = this.createScenarioDeps(behavior);
     return {
       ...this.deps,
       maxLanes: this.maxLanes,
@@ -397,10 +552,11 @@ class Check {
     const requestTimeoutMs = durationToMs(this.input.config.limits.timeout);
     return {
       ...this.deps,
+      requests: { ...this.deps.requests, onAcknowledged: (id) => this.backlog.push(id) },
       recorder: this.recorder,
       requestTimeoutMs,
       note: this.note,
-      skip: (text) => this.skippedRequests.push(text),
+      skip: (text) => this.skippedRequests.add(text),
     };
   }
 

@@ -38,6 +38,7 @@ import {
   readInput,
 } from "./app.ts";
 import { listImages } from "./input/references.ts";
+import type { Upgrade } from "./model/upgrade.ts";
 
 const MAX_DEFAULT_LANES = 4;
 const DEFAULT_TIMEOUT_SECONDS = 300;
@@ -52,6 +53,8 @@ export interface CheckOptions extends CommonOptions, TemporaryClusterFlags {
   namespace?: string;
   values?: string[];
   set?: string[];
+  from?: string;
+  fromSet?: string[];
   request?: string[];
   config?: string;
   scenario?: string[];
@@ -130,6 +133,8 @@ function validateOptions({
   namespace,
   values,
   set,
+  from,
+  fromSet,
   config,
   init,
   dryRun,
@@ -141,6 +146,9 @@ function validateOptions({
   if (!path && (values || set)) {
     throw new UsageError("--values and --set need the path of a Helm chart");
   }
+  if (from !== undefined && !path) throw new UsageError("--from needs the path of the new version");
+  if (from === "") throw new UsageError("--from needs a Git revision, a directory or a chart");
+  if (fromSet && !from) throw new UsageError("--from-set needs --from");
   if (init && dryRun) throw new UsageError("--init and --dry-run can't be combined");
   if (init && existsSync(config ?? DEFAULT_CHECK_FILE)) {
     throw new UsageError(
@@ -181,8 +189,10 @@ function createCluster(
   context: Context,
   { upstream: source, loadImage, keep, allowEgress, dryRun }: CheckOptions,
   userSettings: Settings,
-  { objects, cluster: { workers, capacity, cloudZones } }: Adaptation,
+  { objects, upgrade, cluster }: Adaptation & { upgrade: Upgrade | undefined },
 ): Promise<TemporaryCluster> {
+  const { workers, capacity, cloudZones } = cluster;
+  const deployed = [...objects, ...(upgrade?.oldObjects ?? []), ...(upgrade?.newObjects ?? [])];
   const upstream = source ? resolveSource(source, ".") : undefined;
   const isRelease = upstream !== undefined && !isAbsolute(upstream);
   const componentImages = isRelease
@@ -203,7 +213,7 @@ function createCluster(
       upstream,
       flags: { kubeProxy: { "proxy-mode": "nftables" }, kubelet },
     },
-    images: [...(dryRun ? [] : listImages(objects)), ...componentImages],
+    images: [...(dryRun ? [] : listImages(deployed)), ...componentImages],
     imageArchives: loadImage,
     keep,
     allowEgress,
@@ -216,13 +226,14 @@ function buildRequest(
   settings: Settings,
   source: ClusterAccess | undefined,
 ): CheckRequest {
-  const { path, values = [], set = [] } = options;
+  const { path, values = [], set = [], from, fromSet = [] } = options;
   return {
     path,
     recursive: options.recursive ?? false,
     namespace: options.namespace,
     source,
     helmArgs: [...values.map((file) => `--values=${file}`), ...set.map((pair) => `--set=${pair}`)],
+    oldVersion: from === undefined ? undefined : { from, set: fromSet },
     configFile: options.init ? undefined : options.config,
     requests: options.request ?? [],
     scenarios: (options.scenario ?? []).flatMap((list) => list.split(",")),

@@ -42,7 +42,7 @@ export function toIdleObjects(objects: readonly KubeObject[]): KubeObject[] {
 
 function describePlan(
   { workloads }: Copy,
-  { objects, config, scenarios: wanted }: CheckInput,
+  { objects, config, upgrade, scenarios: wanted }: CheckInput,
 ): Fact[] {
   const found = findEntryPoints(objects, workloads).found.flatMap((each) => each.slice(0, 1));
   const given = config.requests.map((each) => resolveRequest(each, found, objects, workloads));
@@ -51,7 +51,11 @@ function describePlan(
   const reached = requests
     .flatMap(({ backend }) => findBackends(workloads, backend))
     .map(({ id }) => id);
-  const all = listScenarios(workloads, { requests, reached, calls: [] });
+  const all = listScenarios(
+    workloads,
+    { requests, reached, calls: [], consumers: [] },
+    { hasOldVersion: !!upgrade },
+  );
   const known = wanted.filter((word) =>
     all.some(({ name, type }) => word === name || word === type),
   );
@@ -61,7 +65,7 @@ function describePlan(
     ["Workloads", describeWorkloads(workloads)],
     [
       "Requests",
-      requests.map(describeRequest).join(", ") || "none, because no Service has an HTTP port",
+      requests.map(describeRequest).join(", ") || "none, because no Service serves HTTP or gRPC",
     ],
     [
       "Scenarios",
@@ -106,7 +110,7 @@ export async function runDry(
     const pods = formatCount(copies.listPods(copy.placement).length, "pod");
     return {
       plan: describePlan(copy, input),
-      summary: `${pods} started, without the application's images. Nothing was checked.`,
+      summary: `${pods}${input.upgrade ? " of the new version" : ""} started, without the application's images. Nothing was checked.`,
     };
   } catch (error) {
     if (!(error instanceof NotReadyError)) throw error;

@@ -1,5 +1,12 @@
 export { EXPLORE_ACTIONS, type ExploreAction } from "./file/explore-schema.ts";
-export { duration, HTTP_METHODS, HTTP_REQUEST } from "./file/fields.ts";
+export {
+  duration,
+  HTTP_METHODS,
+  HTTP_REQUEST,
+  listConflicts,
+  SESSION,
+  urlPath,
+} from "./file/fields.ts";
 export { filesIn } from "./file/files.ts";
 export { findHostAccess, listPrivileges } from "./file/host-access.ts";
 export { experimentJsonSchema, readExperiment, readExperimentWithoutFaults } from "./file/read.ts";

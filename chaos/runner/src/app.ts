@@ -85,6 +85,15 @@ async function readTail(body: AsyncIterable<Uint8Array>): Promise<string> {
   return joinTail().toString("utf8");
 }
 
+/**
+ * Returns a source of IDs with 15 digits, which fit the integers of databases and of JavaScript.
+ * They begin with the time, so that they differ from those of earlier runs.
+ */
+function createIdSequence(clock: Clock): () => string {
+  let id = (1e9 + (Math.floor(clock.now()) % 1e9)) * 1e5;
+  return () => String(id++);
+}
+
 /** Connects to one API server. */
 export function connectApi(clock: Clock, kubeconfig: string, socket?: string): ApiClient {
   const config = loadKubeconfig(kubeconfig, readFile);
@@ -153,6 +162,7 @@ export function connectCluster(
       openTunnel,
       readLog,
       streamLog,
+      createId: createIdSequence(clock),
       env,
     },
     close() {

@@ -13,7 +13,13 @@ export type { LogEntry } from "./logs/excerpt.ts";
 export { countedSamples, isFailure, type Sample } from "./measure/samples.ts";
 export { EXIT_CODES, type Impact, type Problem, type Verdict } from "./measure/verdict.ts";
 export { findServedKind, formatApiVersion } from "./operations/kinds.ts";
-export { findRolloutProblem } from "./operations/rollout.ts";
+export { findRolloutProblem, waitForRollout } from "./operations/rollout.ts";
+export {
+  type ApplyManifests,
+  BlockedError,
+  type OperationDeps,
+  waitUntilDone,
+} from "./operations/wait.ts";
 export { describeBlockedEgress } from "./report/blocked-egress.ts";
 export { fidelity, findCaveat } from "./report/conditions.ts";
 export { formatCount } from "./report/count.ts";
@@ -46,9 +52,16 @@ export type { Run } from "./run/run-once.ts";
 export { type FileOutcome, runFile } from "./run-file.ts";
 export type { RequestDeps } from "./watch/attempt.ts";
 export { checkHttp } from "./watch/check-http.ts";
+export {
+  createHttpClient,
+  createHttpSender,
+  fillId,
+  hasId,
+  requireContents,
+} from "./watch/client.ts";
 export { ClusterView } from "./watch/cluster-view.ts";
-export { createHttpClient, httpCaller, prepareCall } from "./watch/http.ts";
+export { type HttpResult, prepareCall } from "./watch/http.ts";
 export { runOpenLoop } from "./watch/open-loop.ts";
-export { boundedOutput } from "./watch/output.ts";
+export { boundedOutput, LOGGED_OUT, WEBSOCKET_CUT, withLastLine } from "./watch/output.ts";
 export { isReady, unreadyPod } from "./watch/unready.ts";
 export { describeInjection } from "./workloads/circumstances.ts";

@@ -23,6 +23,15 @@ export function checkCommand(program: Command, context: Context): void {
     .option("-f, --values <file>", "values for a Helm chart; can be repeated", collect)
     .option("--set <key=value>", "a value for a Helm chart; can be repeated", collect)
     .option(
+      "--from <revision|path>",
+      "also check the upgrade from this version and the rollback: a Git revision, a directory or a chart",
+    )
+    .option(
+      "--from-set <key=value>",
+      "a value or a placeholder that the old version has instead; can be repeated",
+      collect,
+    )
+    .option(
       "--request <request>",
       'a request to send, such as /cart or "POST web:8080/cart"; can be repeated',
       collect,

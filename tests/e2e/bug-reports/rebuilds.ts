@@ -14,7 +14,8 @@ const TIMEOUT_MS = 900_000;
 /** A case's report.yaml, without the fields that are only for readers. */
 interface BugReport {
   scenario: string;
-  request: string;
+  /** The request, unless the case has a check.yaml. */
+  request?: string;
   /** What the check must report first, as "CAUSE (WORKLOAD), CERTAINTY". */
   finding: string;
   /** Another flaw that the repair leaves, in the same form. */
@@ -39,12 +40,15 @@ export async function provideImage(cluster: TestCluster, packages: string[]): Pr
   await cluster.flotilla(["stop"]);
 }
 
-async function check(cluster: TestCluster, report: BugReport, manifests: string) {
+async function check(cluster: TestCluster, name: string, report: BugReport, manifests: string) {
   const directory = mkdtempSync(join(cluster.home, "case-"));
   const file = join(directory, "app.yaml");
   writeFileSync(file, manifests);
 
-  const flags = [`--scenario=${report.scenario}`, `--request=${report.request}`];
+  const flags = [
+    `--scenario=${report.scenario}`,
+    report.request ? `--request=${report.request}` : `--config=${join(CASES, name, "check.yaml")}`,
+  ];
   const { code, stdout, stderr } = await cluster.tryFlotilla(
     ["check", file, ...flags, `--report=${directory}`, "--output=json"],
     { timeoutMs: TIMEOUT_MS },
@@ -60,7 +64,12 @@ async function check(cluster: TestCluster, report: BugReport, manifests: string)
 /** Asserts that the check reports the flaw of a case. */
 export async function checkFlaw(cluster: TestCluster, name: string): Promise<void> {
   const report: BugReport = parse(readCaseFile(name, "report.yaml"));
-  const { code, titles, stderr } = await check(cluster, report, readCaseFile(name, "app.yaml"));
+  const { code, titles, stderr } = await check(
+    cluster,
+    name,
+    report,
+    readCaseFile(name, "app.yaml"),
+  );
   assert.deepEqual([code, titles[0]], [1, report.finding], stderr);
 }
 
@@ -70,7 +79,7 @@ export async function checkTwin(cluster: TestCluster, name: string): Promise<voi
   const repaired = applyPatch(readCaseFile(name, "app.yaml"), readCaseFile(name, "repair.diff"));
   assert.ok(repaired, "repair.diff applies to app.yaml");
 
-  const { verdict, titles, stderr } = await check(cluster, report, repaired);
+  const { verdict, titles, stderr } = await check(cluster, name, report, repaired);
   assert.deepEqual(titles, report.remains ? [report.remains] : [], stderr);
   assert.ok(report.remains || verdict === "passed", stderr);
 }

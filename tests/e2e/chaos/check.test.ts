@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
-import { kubectl } from "@flotilla/testing/clients.ts";
+import { helm, kubectl } from "@flotilla/testing/clients.ts";
 import { parseAllDocuments, stringify } from "yaml";
 import { TestCluster } from "../../support/cluster.ts";
 import { saveNodeImage } from "../../support/images.ts";
@@ -81,7 +81,7 @@ describe("flotilla check", () => {
     const upstream = UPSTREAM ? [`--upstream=${UPSTREAM}`] : [];
     const { code, stdout, stderr } = await cluster.tryFlotilla(
       ["check", ...args, ...upstream, `--report=${reports}`, "--output=json"],
-      { timeoutMs: TIMEOUT_MS },
+      { timeoutMs: TIMEOUT_MS, env: { PATH: `${dirname(helm())}:${process.env["PATH"]}` } },
     );
     const report = stdout ? JSON.parse(stdout) : undefined;
     const ids: string[] = report?.findings.map(({ id }: { id: string }) => id);
@@ -220,6 +220,58 @@ describe("flotilla check", () => {
     );
     assert.deepEqual(ids, ["volume-attached-elsewhere-web"], stderr);
     assert.match(report.plan.Requests, /shop.test\/ through the Ingress/);
+  });
+
+  test("an upgrade from a Git revision finds a migration, and passes once it is repaired", async () => {
+    const chart = join(cluster.home, "chart");
+    cpSync(join(EXAMPLES, "upgrade"), chart, { recursive: true });
+    const git = (...args: string[]) =>
+      ok("git", ["-C", chart, "-c", "user.name=a", "-c", "user.email=a@a.test", ...args]);
+    writeFileSync(join(chart, "production.yaml"), "version: 1");
+    await git("init", "--initial-branch=main");
+    await git("add", ".");
+    await git("commit", "--message=Version 1");
+    writeFileSync(join(chart, "production.yaml"), "version: 2");
+    const flags = [`--values=${chart}/production.yaml`, "--from=main", "--request=web/"];
+
+    const { ids, report, stderr } = await check(chart, ...flags, "--scenario=rollback");
+    assert.deepEqual(ids, ["rollback-fails", "migration-breaks-old-pods-migrate"], stderr);
+    assert.match(report.findings[1].text, /column \\"name\\" does not exist/);
+    assert.deepEqual([report.findings[1].certainty, report.findings[1].age], ["observed", "new"]);
+
+    const repaired = await check(
+      chart,
+      ...flags,
+      "--scenario=rollback",
+      "--set=keepOldColumn=true",
+    );
+    assert.deepEqual([repaired.code, repaired.report?.scenarios.length], [0, 2], repaired.stderr);
+  });
+
+  /** Writes the manifests of an example with a change, and returns their path. */
+  async function writeVersion(example: string, name: string, change = (text: string) => text) {
+    const file = join(cluster.home, `${name}.yaml`);
+    writeFileSync(file, change(await cluster.kubectl("kustomize", join(EXAMPLES, example))));
+    return file;
+  }
+
+  test("an upgrade that changes a selector is rejected", async () => {
+    const old = await writeVersion("repaired", "old");
+    const file = await writeVersion("repaired", "new", (text) =>
+      text.replaceAll("app: web", "app: shop"),
+    );
+    const { ids, stderr } = await check(file, `--from=${old}`, "--scenario=upgrade");
+    assert.equal(ids?.[0], "changed-selector-web", stderr);
+  });
+
+  test("a flaw that the old version has too isn't new", async () => {
+    const old = await writeVersion("flaws/no-prestop", "old");
+    const file = await writeVersion("flaws/no-prestop", "new", (text) =>
+      text.replace("http://api/", "http://api/v2"),
+    );
+    const { ids, report, stderr } = await check(file, `--from=${old}`, "--scenario=upgrade");
+    const [{ age, certainty } = {}] = report?.findings ?? [];
+    assert.deepEqual([ids, age, certainty], [["no-prestop-web"], "old", "proved"], stderr);
   });
 
   /** Starts a check in a process group of its own, and resolves once that drains a node. */

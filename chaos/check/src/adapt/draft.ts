@@ -3,6 +3,7 @@ import { isObject, type KubeObject, type PodSpec, type ResourceList } from "@flo
 import { GATEWAY_GROUP, type Gateway } from "@flotilla/api/gateway-api.ts";
 import type { IssueEnv } from "@flotilla/pki";
 import type { CheckConfig } from "../input/config.ts";
+import type { ReleaseEvent } from "../model/upgrade.ts";
 import { findBuiltIn, findDefinition } from "./kinds.ts";
 
 /** A kind of difference between the manifests and what the check runs. */
@@ -30,6 +31,14 @@ export interface ClusterPlan {
 /** What only the user can supply, in the shape of the check file. It has the values in use. */
 export type Missing = Pick<CheckConfig, "variables" | "secrets" | "configMaps" | "images">;
 
+export interface DraftInput {
+  /** The cluster-scoped objects that were read from the user's cluster. */
+  prerequisites: readonly KubeObject[];
+  config: CheckConfig;
+  /** What the check does with the objects. By default, it only installs them. */
+  events?: readonly ReleaseEvent[];
+}
+
 /** The application while it is being adapted. Steps change it in place. */
 export class Draft {
   objects: KubeObject[] = [];
@@ -45,10 +54,17 @@ export class Draft {
   readonly upgradeHooks: string[] = [];
   /** The skipped custom resources that would have run containers. */
   readonly skippedWorkloads: string[] = [];
+  /** The images that the check file has replaced, with their replacements. */
+  readonly replacedImages = new Map<string, string>();
+  /** A message for each entry of the check file that applies to nothing. */
+  readonly unusedEntries: string[] = [];
+  /** What the check does with these objects. */
+  readonly events: readonly ReleaseEvent[];
 
-  constructor(prerequisites: readonly KubeObject[], config: CheckConfig, env: IssueEnv) {
+  constructor({ prerequisites, config, events = ["install"] }: DraftInput, env: IssueEnv) {
     this.prerequisites = [...prerequisites];
     this.config = config;
+    this.events = events;
     this.env = env;
   }
 

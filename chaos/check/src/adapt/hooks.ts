@@ -1,22 +1,17 @@
-// Keeps the hooks that an installation runs.
-import { findHook, listEvents } from "../copies/hooks.ts";
+// Keeps the hooks that the check runs.
+import { isRunnable, isSkipped, listPhases } from "../copies/hooks.ts";
 import { describeObject } from "../copies/relocate.ts";
-import { type Change, type Draft, findTemplate } from "./draft.ts";
+import type { Change, Draft } from "./draft.ts";
 
 const SKIPPED: Change = {
   action: "Skipped the hooks that an installation doesn't run",
-  meaning: "The check installs the application, and neither upgrades nor deletes it.",
+  meaning: "The check never deletes the application, and only upgrades it with --from.",
 };
 
 export function selectHooks(draft: Draft): void {
-  for (const object of draft.objects) {
-    const events = listEvents(object);
-    if (events.length === 0 || (object.kind !== "Job" && object.kind !== "Pod")) continue;
-
-    if (events.some((event) => /-upgrade$|^(Pre|Post)?Sync$/.test(event)) && findTemplate(object)) {
-      draft.upgradeHooks.push(describeObject(object));
-    }
-    if (findHook(object) || events.includes("Sync")) continue;
+  for (const object of draft.objects.filter(isRunnable)) {
+    if (listPhases(object, "upgrade").length > 0) draft.upgradeHooks.push(describeObject(object));
+    if (!isSkipped(object, draft.events)) continue;
     draft.remove(object);
     draft.report(SKIPPED, describeObject(object));
   }

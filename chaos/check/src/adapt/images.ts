@@ -28,7 +28,6 @@ function findKey(image: string, images: Record<string, string>): string | undefi
   return names.find((name) => Object.hasOwn(images, name));
 }
 
-/** @throws Error if the check file replaces an image that no container has */
 export function adaptImages(draft: Draft): void {
   const { images } = draft.config;
   const unused = new Set(Object.keys(images));
@@ -45,7 +44,10 @@ export function adaptImages(draft: Draft): void {
       // A copy's CronJobs are suspended.
       if (owner.kind === "CronJob") continue;
 
-      if (image !== written) draft.report(REPLACED, `${written} with ${image}`);
+      if (image !== written) {
+        draft.replacedImages.set(written, image);
+        draft.report(REPLACED, `${written} with ${image}`);
+      }
       const registry = parseImageReference(image)?.registry ?? "";
       if (!key && !PUBLIC_REGISTRIES.includes(registry)) {
         draft.missing.images[removeTag(image)] = image;
@@ -59,7 +61,5 @@ export function adaptImages(draft: Draft): void {
     }
   }
 
-  if (unused.size > 0) {
-    throw new Error(`images: no container has the image ${[...unused].join(" or ")}`);
-  }
+  for (const key of unused) draft.unusedEntries.push(`images: no container has the image ${key}`);
 }

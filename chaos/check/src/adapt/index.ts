@@ -1,12 +1,10 @@
 // The adaptation makes production's manifests run in a temporary cluster. It is pure, and records
 // every difference from the manifests, with what that means for the verdict.
-import type { KubeObject } from "@flotilla/api";
 import type { IssueEnv } from "@flotilla/pki";
-import type { CheckConfig } from "../input/config.ts";
 import type { Manifest } from "../input/manifests.ts";
 import { provideClasses } from "./classes.ts";
 import { skipCustomResources } from "./custom-resources.ts";
-import { Draft, type Substitution } from "./draft.ts";
+import { Draft, type DraftInput, type Substitution } from "./draft.ts";
 import { linkConvertedWorkloads } from "./foreign-workloads.ts";
 import { selectHooks } from "./hooks.ts";
 import { adaptImages } from "./images.ts";
@@ -49,20 +47,35 @@ export type Adaptation = Pick<
   | "skippedWorkloads"
 >;
 
-export interface AdaptationInput {
+export interface AdaptationInput extends DraftInput {
   manifests: readonly Manifest[];
-  /** The cluster-scoped objects that were read from the user's cluster. */
-  prerequisites: readonly KubeObject[];
   /** The namespace of the objects that name none, if the user has chosen one. */
   namespace: string | undefined;
-  config: CheckConfig;
+}
+
+/**
+ * Adapts one version of an application. The check file may have entries for another.
+ * @throws Error if an object is invalid
+ */
+export function adaptVersion(input: AdaptationInput, env: IssueEnv): Draft {
+  const draft = new Draft(input, env);
+  normalize(input.manifests, input.namespace, draft);
+  for (const step of STEPS) step(draft);
+  return draft;
+}
+
+/** @throws Error if an entry of the check file applies to none of the versions */
+export function requireUsedEntries(drafts: readonly Draft[]): void {
+  const unused = drafts[0]?.unusedEntries.find((entry) =>
+    drafts.every(({ unusedEntries }) => unusedEntries.includes(entry)),
+  );
+  if (unused) throw new Error(unused);
 }
 
 /** @throws Error if an object is invalid, or doesn't fit the check file */
 export function adapt(input: AdaptationInput, env: IssueEnv): Adaptation {
-  const draft = new Draft(input.prerequisites, input.config, env);
-  normalize(input.manifests, input.namespace, draft);
-  for (const step of STEPS) step(draft);
+  const draft = adaptVersion(input, env);
+  requireUsedEntries([draft]);
   return draft;
 }
 

@@ -8,6 +8,7 @@ import {
 } from "@flotilla/api";
 import * as z from "zod";
 import { describeObject } from "../copies/relocate.ts";
+import { UNSET_REPLICAS_ANNOTATION } from "../model/upgrade.ts";
 import { readCustom } from "./custom-resources.ts";
 import type { Change, Draft } from "./draft.ts";
 
@@ -114,7 +115,12 @@ function limitDeployment(deployment: Deployment, draft: Draft): void {
   };
   const wanted = Math.min(maxReplicas, Math.max(written, minReplicas));
   const replicas = Math.min(wanted, MAX_REPLICAS);
-  if (replicas !== written) spec.replicas = replicas;
+  if (replicas !== written) {
+    if (spec.replicas === undefined) {
+      metadata.annotations = { ...metadata.annotations, [UNSET_REPLICAS_ANNOTATION]: "true" };
+    }
+    spec.replicas = replicas;
+  }
   if (replicas > written) draft.report(RAISED, describeObject(deployment));
   if (maxReplicas <= MAX_REPLICAS) return;
 

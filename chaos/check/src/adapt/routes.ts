@@ -32,8 +32,12 @@ const SERVED: Change = {
     "Only hosts and paths are kept. The real proxy's retries and filters aren't checked, nor how fast it or a cloud's load balancer stops using a pod.",
 };
 const OPENED: Change = {
-  action: "Removed TLS, authentication, limits and snippets from",
-  meaning: "Requests use plain HTTP, and reach the application without those checks.",
+  action: "Removed authentication, limits and snippets from",
+  meaning: "Requests reach the application without those checks.",
+};
+const SELF_SIGNED: Change = {
+  action: "Served with a self-signed certificate",
+  meaning: "Requests use TLS, but your certificates aren't checked.",
 };
 const RENAMED: Change = {
   action: "Made up valid names for the hosts",
@@ -189,10 +193,9 @@ function adoptIngress(ingress: Ingress, draft: Draft): void {
   const isDropped = (key: string) =>
     key.includes("ingress.kubernetes.io/") && !ROUTING_ANNOTATION.test(key);
   const keys = Object.keys(annotations);
-  if (spec.tls?.length || keys.some((key) => isDropped(key) && key.startsWith("nginx."))) {
+  if (keys.some((key) => isDropped(key) && key.startsWith("nginx."))) {
     draft.report(OPENED, describeObject(ingress));
   }
-  delete spec.tls;
   for (const key of keys.filter(isDropped)) delete annotations[key];
   metadata.annotations = annotations;
 
@@ -213,6 +216,19 @@ function fillHosts({ metadata, spec }: Ingress, draft: Draft): void {
   }
 }
 
+/** Lets the proxy's own certificate serve the rules that have TLS. */
+function replaceCertificates(ingress: Ingress, draft: Draft): void {
+  const { spec } = ingress;
+  const secured = (spec?.tls ?? []).flatMap(({ hosts = [] }) => hosts);
+  const hosts = (spec?.rules ?? [])
+    .map(({ host = "" }) => host)
+    .filter((host) => secured.includes(host) || secured.includes(host.replace(/^[^.]+/, "*")));
+  delete spec?.tls;
+  if (!spec || hosts.length === 0) return;
+  spec.tls = [{ hosts: [...new Set(hosts)] }];
+  draft.report(SELF_SIGNED, describeObject(ingress));
+}
+
 function admitProxy(policy: NetworkPolicy, draft: Draft): void {
   const { spec } = policy;
   if (!spec || (spec.policyTypes && !spec.policyTypes.includes("Ingress"))) return;
@@ -227,7 +243,10 @@ function admitProxy(policy: NetworkPolicy, draft: Draft): void {
 export function adaptRoutes(draft: Draft): void {
   for (const ingress of draft.list<Ingress>("Ingress")) adoptIngress(ingress, draft);
   for (const object of draft.objects) convertRoutes(object, draft);
-  for (const ingress of draft.list<Ingress>("Ingress")) fillHosts(ingress, draft);
+  for (const ingress of draft.list<Ingress>("Ingress")) {
+    fillHosts(ingress, draft);
+    replaceCertificates(ingress, draft);
+  }
 
   if (draft.list("Ingress").length === 0) return;
   for (const policy of draft.list<NetworkPolicy>("NetworkPolicy")) admitProxy(policy, draft);

@@ -250,10 +250,7 @@ function setValue(object: Holder, key: string, value: string): void {
 
 const FIELDS = { Secret: "secrets", ConfigMap: "configMaps" } as const;
 
-/**
- * Creates the Secrets and ConfigMaps that are missing, and adds missing keys to the others.
- * @throws Error if the check file has values for an object that nothing names
- */
+/** Creates the Secrets and ConfigMaps that are missing, and adds missing keys to the others. */
 export function provideValues(draft: Draft): void {
   const getObject = (kind: Kind, namespace: string, name: string): Holder => {
     const created = { apiVersion: "v1", kind, metadata: { name, namespace } };
@@ -267,7 +264,8 @@ export function provideValues(draft: Draft): void {
   for (const [kind, field] of Object.entries(FIELDS) as [Kind, (typeof FIELDS)[Kind]][]) {
     for (const [name, values] of Object.entries(draft.config[field])) {
       if (!mentions.includes(JSON.stringify(name))) {
-        throw new Error(`${field}: the manifests don't refer to the ${kind} ${name}`);
+        draft.unusedEntries.push(`${field}: the manifests don't refer to the ${kind} ${name}`);
+        continue;
       }
       for (const namespace of listHomes(kind, name, draft)) {
         const object = getObject(kind, namespace, name);

@@ -33,7 +33,6 @@ function isForPipeline(text: string, path: readonly string[]): boolean {
 /**
  * Replaces the placeholders that the check file defines, wherever they are. Others get their default
  * or a made-up value, except in scripts and configuration files.
- * @throws Error if the check file has a variable that the manifests lack
  */
 export function fillVariables(objects: readonly KubeObject[], draft: Draft): void {
   const given = new Map(Object.entries(draft.config.variables));
@@ -57,8 +56,8 @@ export function fillVariables(objects: readonly KubeObject[], draft: Draft): voi
       ? Number(filled)
       : filled;
   });
-  if (unused.size > 0) {
-    throw new Error(`variables: the manifests have no placeholder ${[...unused].join(" or ")}`);
+  for (const name of unused) {
+    draft.unusedEntries.push(`variables: the manifests have no placeholder ${name}`);
   }
   draft.missing.variables = Object.fromEntries(guessed);
 }

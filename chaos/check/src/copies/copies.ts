@@ -22,7 +22,7 @@ import {
   STAND_IN_LABEL,
   type Workload,
 } from "../model/application.ts";
-import { findHook } from "./hooks.ts";
+import { compareHooks, findInstallPhase, isSkipped } from "./hooks.ts";
 import { describeObject, listNamespaces, relocate } from "./relocate.ts";
 import { readWorkloads } from "./workloads.ts";
 
@@ -38,6 +38,8 @@ const STUCK_REASON = /Image|ConfigError/;
 /** The kinds that are created last, because they run pods or need what the others define. */
 const LAST_KINDS =
   /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$|Webhook|Policy$/;
+
+export const comesLast = ({ kind = "" }: KubeObject): boolean => LAST_KINDS.test(kind);
 
 /** One instance of the application. */
 export interface Copy {
@@ -80,6 +82,7 @@ export class Copies {
   private readonly prefix: string;
   private readonly deps: CopiesDeps;
   private readonly created = new Set<Created>();
+  private kinds: ServedKind[] = [];
   private count = 0;
 
   /**
@@ -158,6 +161,11 @@ export class Copies {
     }
   }
 
+  /** Reads a copy's workloads, whether or not they are ready. */
+  listWorkloads(placement: Placement): Promise<Workload[]> {
+    return readWorkloads(this.deps.api, placement, this.listPods(placement));
+  }
+
   listPods({ namespaces }: Placement): Stored<Pod>[] {
     const own = new Set(namespaces.values());
     return this.deps.listPods().filter(({ metadata }) => own.has(metadata.namespace));
@@ -189,18 +197,20 @@ export class Copies {
       await this.createGlobal(Namespaces, namespace, placement);
     }
 
-    let kinds = await this.deps.discoverKinds();
-    for (const object of sortForCreation(relocate(objects, placement), kinds)) {
+    this.kinds = await this.deps.discoverKinds();
+    const installed = objects.filter((object) => !isSkipped(object, ["install"]));
+    for (const object of sortForCreation(relocate(installed, placement), this.kinds)) {
       this.deps.signal.throwIfAborted();
-      const type = await retry(this.deps.clock, CREATE_RETRY, async (attempt) => {
-        if (attempt > 0) kinds = await this.deps.discoverKinds();
-        return findServedKind(kinds, object) ?? Promise.reject(new Error("its kind isn't served"));
-      });
+      const type = await this.findType(object);
       await this.create(type, object, placement).catch((error) => {
         throw new Error(`${describeObject(object)}: ${errorMessage(error)}`, { cause: error });
       });
 
-      if (findHook(object)) await this.waitForHook(object, placement, timeoutMs);
+      const problem =
+        findInstallPhase(object) && (await this.waitForHook(object, placement, timeoutMs));
+      if (problem) {
+        throw new NotReadyError(`the hook ${describeObject(object)} ${problem}`, placement);
+      }
       // The database that a stand-in replaces is there before the application starts.
       if (type.kind === "StatefulSet" && object.metadata.labels?.[STAND_IN_LABEL]) {
         await this.waitUntilReady(placement, timeoutMs);
@@ -209,14 +219,28 @@ export class Copies {
   }
 
   /**
-   * Waits until a hook's Job or Pod has completed, as Helm does.
-   * @throws NotReadyError if it fails or takes too long
+   * Returns the type of an object. If a CustomResourceDefinition is new, it waits until it is served.
+   * @throws Error if it isn't
    */
-  private async waitForHook(
+  findType(object: KubeObject): Promise<ServedKind> {
+    return retry(this.deps.clock, CREATE_RETRY, async (attempt) => {
+      if (attempt > 0) this.kinds = await this.deps.discoverKinds();
+      const type = findServedKind(this.kinds, object);
+      if (!type) throw new Error(`the kind of ${describeObject(object)} isn't served`);
+      return type;
+    });
+  }
+
+  /**
+   * Waits until a hook's Job or Pod has completed, as Helm does.
+   * @returns what is wrong with the hook, such as "has failed", or undefined if it has succeeded
+   */
+  async waitForHook(
     hook: KubeObject,
     placement: Placement,
     timeoutMs: number,
-  ): Promise<void> {
+    maxFailedPods = Infinity,
+  ): Promise<string | undefined> {
     const { api, clock, signal } = this.deps;
     const { name = "", namespace } = hook.metadata;
     const readPhase = async () => {
@@ -224,7 +248,10 @@ export class Copies {
       const job = await api.get(Jobs, name, { namespace }).catch(ignoreNotFound);
       // A Job whose TTL is 0 is deleted as soon as it has finished.
       if (!job || isConditionTrue(job.status?.conditions, "Complete")) return "Succeeded";
-      return isConditionTrue(job.status?.conditions, "Failed") ? "Failed" : undefined;
+      const keepsFailing = (job.status?.failed ?? 0) >= maxFailedPods;
+      return keepsFailing || isConditionTrue(job.status?.conditions, "Failed")
+        ? "Failed"
+        : undefined;
     };
 
     let progressedMs = clock.monotonic();
@@ -241,12 +268,12 @@ export class Copies {
       },
     );
     signal.throwIfAborted();
-    if (phase === "Succeeded") return;
-    const problem = phase === "Failed" ? "has failed" : "doesn't complete";
-    throw new NotReadyError(`the hook ${describeObject(hook)} ${problem}`, placement);
+    if (phase === "Succeeded") return undefined;
+    return phase === "Failed" ? "has failed" : "doesn't complete";
   }
 
-  private async create(type: ServedKind, object: KubeObject, placement: Placement): Promise<void> {
+  /** Creates an object of a copy, which has been relocated. It is deleted with the copy. */
+  async create(type: ServedKind, object: KubeObject, placement: Placement): Promise<void> {
     const { api, clock, note } = this.deps;
     const { name = "", namespace } = object.metadata;
 
@@ -340,26 +367,22 @@ export class Copies {
 
 /**
  * Sorts objects into the order of an installation: what pods need, the stand-ins, the hooks that
- * come first, the workloads, custom resources, and the remaining hooks. Hooks with the same weight
- * are sorted by name, as in Helm.
+ * come first, the workloads, custom resources, and the remaining hooks.
  */
 function sortForCreation(
   objects: readonly KubeObject[],
   kinds: readonly ServedKind[],
 ): KubeObject[] {
   const getStage = (object: KubeObject) => {
-    const hook = findHook(object);
-    if (hook) return hook.phase === "pre" ? 2 : 5;
+    const phase = findInstallPhase(object);
+    if (phase) return phase === "pre" ? 2 : 5;
     if (!findServedKind(kinds, object)) return 4;
-    if (!LAST_KINDS.test(object.kind ?? "")) return 0;
+    if (!comesLast(object)) return 0;
     return object.metadata.labels?.[STAND_IN_LABEL] ? 1 : 3;
   };
-  const compareHooks = (a: KubeObject, b: KubeObject) =>
-    findHook(a)
-      ? (findHook(a)?.weight ?? 0) - (findHook(b)?.weight ?? 0) ||
-        (a.metadata.name ?? "").localeCompare(b.metadata.name ?? "", "en")
-      : 0;
-  return objects.toSorted((a, b) => getStage(a) - getStage(b) || compareHooks(a, b));
+  return objects.toSorted(
+    (a, b) => getStage(a) - getStage(b) || (findInstallPhase(a) ? compareHooks(a, b) : 0),
+  );
 }
 
 const listStatuses = ({ status }: Pod) => [

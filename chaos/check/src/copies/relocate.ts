@@ -136,7 +136,7 @@ function rewriteSecret({ data }: Secret, rewrite: (text: string) => string): voi
   }
 }
 
-const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
+export const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
   a.kind === b.kind &&
   a.metadata.name === b.metadata.name &&
   a.metadata.namespace === b.metadata.namespace;
@@ -148,16 +148,26 @@ const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
 export const canApply = (objects: readonly KubeObject[], { type, object }: Patch): boolean =>
   objects.some((each) => isSameObject(each, object)) === (type === "strategic");
 
+/** Returns the schema of an object, or undefined if it is a custom resource. */
+export function findSchema({ apiVersion = "", kind = "" }: KubeObject) {
+  const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
+  return findStruct(getSchemaName(resourceType(getApiGroup(apiVersion), version, "", kind)));
+}
+
 export function applyPatch(objects: readonly KubeObject[], patch: Patch): readonly KubeObject[] {
   if (patch.type === "new") return [...objects, patch.object];
 
-  const { apiVersion = "", kind = "", ...change } = patch.object;
-  const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
-  const schema = findStruct(
-    getSchemaName(resourceType(getApiGroup(apiVersion), version, "", kind)),
-  );
+  const { apiVersion, kind, ...change } = patch.object;
+  const schema = findSchema(patch.object);
   // It works on objects of any kind.
   const apply = (object: KubeObject) =>
     applyStrategicPatch(schema, object as never, change as never) as never;
   return objects.map((object) => (isSameObject(object, patch.object) ? apply(object) : object));
 }
+
+/** Applies those of some patches that a version of the manifests can take. */
+export const applyPatches = (
+  objects: readonly KubeObject[],
+  patches: readonly Patch[],
+): readonly KubeObject[] =>
+  patches.reduce((all, patch) => (canApply(all, patch) ? applyPatch(all, patch) : all), objects);

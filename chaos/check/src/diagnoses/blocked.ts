@@ -152,7 +152,10 @@ export const operationBlocked = defineDiagnosis({
   name: "operation-blocked",
   isBlocking: true,
   explain(evidence) {
+    const { rejections = [], failedHook } = evidence.release ?? {};
     const isExplained =
+      rejections.length > 0 ||
+      failedHook !== undefined ||
       explainsStuckPods(evidence) ||
       [unschedulable, quotaExceeded, volumeAttachedElsewhere].some(
         ({ explain }) => explain(evidence, []).length > 0,

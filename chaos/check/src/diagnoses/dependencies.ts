@@ -4,7 +4,13 @@ import type { Sample } from "@flotilla/chaos-runner";
 import { findBackends, listContainers } from "../model/application.ts";
 import type { ContainerExit, PodRecord } from "../model/records.ts";
 import { removesDependency } from "../model/scenario.ts";
-import { defineDiagnosis, type Evidence, explainEach, type ObservedWorkload } from "./diagnosis.ts";
+import {
+  defineDiagnosis,
+  type Evidence,
+  type Explanation,
+  explainEach,
+  type ObservedWorkload,
+} from "./diagnosis.ts";
 import {
   describeContainer,
   describeExit,
@@ -70,39 +76,55 @@ function mayBeCaused(evidence: Evidence, pod: PodRecord, exit: ContainerExit): b
 const findProbePort = (probe: Probe | undefined) =>
   (probe?.httpGet ?? probe?.grpc ?? probe?.tcpSocket)?.port;
 
+/** Explains the restarts of a dependency's callers by their liveness probes, of one kind of failure. */
+function explainLivenessKills(
+  evidence: Evidence,
+  failures: readonly Sample[],
+  { hasTimedOut, advice }: { hasTimedOut: boolean; advice: string },
+): Explanation[] {
+  return explainEach(listBystanders(evidence), (workload) => {
+    const kills = workload.pods.flatMap((pod) => listLivenessKills(evidence, pod));
+    const [first] = kills.sort((a, b) => a.atMs - b.atMs);
+    if (!first || (first.pod.hasLivenessTimedOut ?? false) !== hasTimedOut) return undefined;
+
+    const container = listContainers(workload).find(({ name }) => name === first.container);
+    const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;
+    const livenessProbe = { ...NO_ACTION, tcpSocket: { port } };
+    const canPatch = container && port !== undefined && !container.livenessProbe?.tcpSocket;
+    const hypothesis = canPatch && {
+      change: "a liveness probe of the port only",
+      advice,
+      caveat: "A probe of the port doesn't notice a server that hangs",
+      patches: [patchContainer(workload, container, { livenessProbe })],
+    };
+    return {
+      workload: workload.id,
+      failures: selectAftermath(evidence, workload, failures, first.atMs),
+      text: `the kubelet restarted ${first.pod.name} because its liveness probe ${hasTimedOut ? "timed out" : "failed"} while ${describeOutage(evidence)}`,
+      isObserved: true,
+      ...(hypothesis ? { hypotheses: [hypothesis] } : { advice }),
+    };
+  });
+}
+
 export const livenessChecksDependency = defineDiagnosis({
   name: "liveness-checks-dependency",
   explain: (evidence, failures) =>
-    explainEach(listBystanders(evidence), (workload) => {
-      const kills = workload.pods.flatMap((pod) => listLivenessKills(evidence, pod));
-      const [first] = kills.sort((a, b) => a.atMs - b.atMs);
-      if (!first) return undefined;
+    explainLivenessKills(evidence, failures, {
+      hasTimedOut: false,
+      advice:
+        "Let the liveness probe check only the process itself. A restart doesn't repair a dependency, and its backoff prolongs the outage.",
+    }),
+});
 
-      const container = listContainers(workload).find(({ name }) => name === first.container);
-      const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;
-      const livenessProbe = { ...NO_ACTION, tcpSocket: { port } };
-      const canPatch = container && port !== undefined && !container.livenessProbe?.tcpSocket;
-      const advice =
-        "Let the liveness probe check only the process itself. A restart doesn't repair a dependency, and its backoff prolongs the outage.";
-      const caveat = "A probe of the port doesn't notice a server that hangs";
-      return {
-        workload: workload.id,
-        failures: selectAftermath(evidence, workload, failures, first.atMs),
-        text: `the kubelet restarted ${first.pod.name} because its liveness probe failed while ${describeOutage(evidence)}`,
-        isObserved: true,
-        ...(canPatch
-          ? {
-              hypotheses: [
-                {
-                  change: "a liveness probe of the port only",
-                  advice,
-                  caveat,
-                  patches: [patchContainer(workload, container, { livenessProbe })],
-                },
-              ],
-            }
-          : { advice }),
-      };
+/** Nothing outside a pod shows whether a probe that hangs calls the dependency itself. */
+export const livenessProbeHangs = defineDiagnosis({
+  name: "liveness-probe-hangs",
+  explain: (evidence, failures) =>
+    explainLivenessKills(evidence, failures, {
+      hasTimedOut: true,
+      advice:
+        "The liveness probe either calls the dependency, or waits for threads or an event loop that such calls block. Let it need neither, because a restart doesn't repair a dependency.",
     }),
 });
 

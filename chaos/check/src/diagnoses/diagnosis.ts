@@ -1,11 +1,12 @@
 import type { KubeObject } from "@flotilla/api";
 import type { LogEntry, Problem, Sample } from "@flotilla/chaos-runner";
 import type { Behavior, Request, Workload } from "../model/application.ts";
-import type { ConnectionRecord, PodRecord } from "../model/records.ts";
+import type { ConnectionRecord, PodRecord, WorkRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
+import type { ReleaseRecord } from "../model/upgrade.ts";
 
 /** Everything that is known about one run of a scenario. Times are on the monotonic clock. */
-export interface Evidence extends Pick<Behavior, "calls" | "reached" | "baseline"> {
+export interface Evidence extends Pick<Behavior, "calls" | "reached" | "consumers" | "baseline"> {
   scenario: Scenario;
   /** The requests that were repeated. */
   load: readonly Request[];
@@ -22,6 +23,10 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached" | "baseline
   endMs: number;
   /** The node that has lost power. */
   lostNode: string | undefined;
+  /** What the upgrade or the rollback has done, if the scenario is one. */
+  release: ObservedRelease | undefined;
+  /** What has become of the acknowledged jobs, if the check file has `processed`. */
+  work: WorkRecord | undefined;
   /** The operations that didn't complete. */
   blocked: readonly Problem[];
   /** Whether all requests and workloads worked again in the end. */
@@ -38,6 +43,11 @@ export interface ObservedWorkload extends Workload {
   pods: readonly PodRecord[];
   /** Why a pod couldn't be created during the run. */
   creationError?: string | undefined;
+}
+
+export interface ObservedRelease extends ReleaseRecord {
+  /** The Services whose new definition doesn't fit the pods that were running. */
+  changedServices: { service: string; workload: string; field: "selector" | "targetPort" }[];
 }
 
 /** A change to the manifests. */

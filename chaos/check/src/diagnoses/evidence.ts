@@ -2,6 +2,7 @@
 import type { Sample } from "@flotilla/chaos-runner";
 import { classifyFailure, listContainers, type Workload } from "../model/application.ts";
 import type { ConnectionRecord, ContainerExit, Period, PodRecord } from "../model/records.ts";
+import { changesVersion } from "../model/scenario.ts";
 import { findErrorLine } from "../observe/exit-logs.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
 import { getSleepSeconds } from "./patches.ts";
@@ -100,7 +101,7 @@ export function matchClosures(
 export const isTimeout = ({ error }: Sample): boolean =>
   error?.startsWith("no response within") ?? false;
 
-export const hasResponse = ({ error }: Sample): boolean => error?.startsWith("HTTP ") ?? false;
+export const hasResponse = ({ error }: Sample): boolean => /^(HTTP|gRPC) /.test(error ?? "");
 
 /** Returns the first failure, and those like it that follow without a pause. */
 export function takeBurst(failures: readonly Sample[]): Sample[] {
@@ -163,7 +164,7 @@ export const listFailures = (matches: readonly Match[]): Sample[] =>
   matches.map(({ failure }) => failure);
 
 export const isRollout = ({ scenario }: Evidence): boolean =>
-  scenario.type === "rollout" || scenario.type === "broken-rollout";
+  scenario.type === "rollout" || scenario.type === "broken-rollout" || changesVersion(scenario);
 
 /** Returns the time from a pod's first SIGTERM until it is gone. It is empty if the pod stays. */
 export function getShutdown(workload: ObservedWorkload, { termination }: PodRecord): Period {

@@ -526,6 +526,7 @@ describe("dependencies", () => {
     const { container } = diagnoseOne(loseApi(killed), [], "liveness-checks-dependency");
     assert.deepEqual(container.livenessProbe, { tcpSocket: { port: "http" }, periodSeconds: 1 });
 
+    diagnoseOne(loseApi({ ...killed, hasLivenessTimedOut: true }), [], "liveness-probe-hangs");
     diagnoseOne(loseApi(createPod("web-1", { exits })), [], "exits-without-dependency");
   });
 
@@ -695,5 +696,6 @@ test("a pod that never becomes ready again is a finding, even if no request fail
 
 test("the user guide explains every cause", () => {
   const page = readFileSync(join(import.meta.dirname, "../../../../docs/guides/check.md"), "utf8");
-  for (const name of FINDING_NAMES) assert.ok(page.includes(`\n| \`${name}\` |`), name);
+  const firstColumn = page.match(/^\| `[^|]+/gm)?.join() ?? "";
+  for (const name of FINDING_NAMES) assert.ok(firstColumn.includes(`\`${name}\``), name);
 });

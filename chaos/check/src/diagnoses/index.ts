@@ -10,6 +10,7 @@ import {
   dependencyUnavailable,
   exitsWithoutDependency,
   livenessChecksDependency,
+  livenessProbeHangs,
   noClientTimeout,
   readinessChecksDependency,
 } from "./dependencies.ts";
@@ -25,6 +26,7 @@ import {
 } from "./outages.ts";
 import { connectionLeak, noReconnection, noRecovery, slowReconnection } from "./reconnection.ts";
 import { crashLoop, livenessKillsStartup, startupDeadlock, startupHangs } from "./restarts.ts";
+import { sessionsLost } from "./sessions.ts";
 import {
   containerExitsEarly,
   errorsAfterSigterm,
@@ -34,6 +36,7 @@ import {
   noPreStop,
   requestsCutOff,
   sigtermIgnored,
+  webSocketsCut,
 } from "./shutdown.ts";
 import { staleAddresses } from "./stale-addresses.ts";
 import { staleConnections } from "./stale-connections.ts";
@@ -44,12 +47,46 @@ import {
   unreadyPodsPublished,
 } from "./startup.ts";
 import { unknown } from "./unknown.ts";
+import {
+  changedSelector,
+  changedService,
+  changeRejected,
+  hookFails,
+  immutableField,
+  migrationBreaksOldPods,
+  rollbackFails,
+  upgradeFails,
+  versionSkew,
+  workloadReplaced,
+} from "./upgrade.ts";
+import { crashLosesJobs, duplicatedJobs, lostJobs, shutdownLosesJobs } from "./work.ts";
+
+const BETWEEN_VERSIONS = [
+  changedSelector,
+  immutableField,
+  changeRejected,
+  hookFails,
+  migrationBreaksOldPods,
+  changedService,
+  workloadReplaced,
+  upgradeFails,
+  rollbackFails,
+];
 
 /**
  * Each diagnosis gets the failed requests that those before it haven't explained. So a cause comes
  * before its symptoms: the only replica of a workload also refuses connections while it terminates.
  */
 const DIAGNOSES = [
+  shutdownLosesJobs,
+  crashLosesJobs,
+  lostJobs,
+  duplicatedJobs,
+  sessionsLost,
+  webSocketsCut,
+
+  ...BETWEEN_VERSIONS,
+
   budgetBlocksDrain,
   unschedulable,
   quotaExceeded,
@@ -64,6 +101,7 @@ const DIAGNOSES = [
   readinessChecksDependency,
   noClientTimeout,
   livenessChecksDependency,
+  livenessProbeHangs,
   exitsWithoutDependency,
   connectionLeak,
   noReconnection,
@@ -80,6 +118,7 @@ const DIAGNOSES = [
   unreadyPodsPublished,
   noReadinessProbe,
   undetectedCrash,
+  versionSkew,
   startupDisruptsOthers,
   readyTooEarly,
 
@@ -99,6 +138,11 @@ const DIAGNOSES = [
 ];
 
 export type CauseName = (typeof DIAGNOSES)[number]["name"];
+
+/** The causes that a single version can't have. */
+export const UPGRADE_CAUSES: CauseName[] = [...BETWEEN_VERSIONS, versionSkew].map(
+  ({ name }) => name,
+);
 
 /** The causes that are reported as findings. */
 export const FINDING_NAMES = DIAGNOSES.filter(({ isUnavoidable }) => !isUnavoidable).map(

@@ -77,8 +77,11 @@ function explainOutages(
   all: readonly Sample[],
   explain: (outage: Outage) => Pick<Explanation, "text" | "advice" | "hypotheses"> | undefined,
 ): Explanation[] {
-  const { workloads, reached, scenario } = evidence;
-  const hit = workloads.filter(({ id }) => reached.includes(id) && id === (scenario.target ?? id));
+  const { workloads, reached, scenario, release, startMs } = evidence;
+  const hit = workloads
+    .filter(({ id }) => reached.includes(id) && id === (scenario.target ?? id))
+    // A workload that an upgrade adds has had no outage.
+    .filter(({ pods }) => !release || pods.some(({ createdMs }) => createdMs < startMs));
 
   return explainEach(hit, (workload) => {
     const gaps: { failures: Sample[]; durationMs: number }[] = [];

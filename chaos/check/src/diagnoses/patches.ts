@@ -7,7 +7,7 @@ import type { Hypothesis, Patch } from "./diagnosis.ts";
 /** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
 const PRE_STOP_SECONDS = 5;
 const MIN_USEFUL_HOOK_SECONDS = 2;
-export const DEFAULT_GRACE_SECONDS = 30;
+const DEFAULT_GRACE_SECONDS = 30;
 const MAX_STARTUP_SECONDS = 300;
 
 const createPatch = (
@@ -185,4 +185,16 @@ export function allowOneEviction(workload: Workload): Patch {
 
   const ref = { name: budget.metadata.name, namespace };
   return createPatch("strategic", type, ref, { minAvailable: null, maxUnavailable: 1 });
+}
+
+export function extendGrace(workload: Workload): Hypothesis {
+  const terminationGracePeriodSeconds = Math.max(
+    DEFAULT_GRACE_SECONDS,
+    2 * getGraceSeconds(workload),
+  );
+  return {
+    change: `a grace period of ${terminationGracePeriodSeconds} s`,
+    advice: "Raise terminationGracePeriodSeconds above the preStop hook plus the slowest request.",
+    patches: [patchPods(workload, { terminationGracePeriodSeconds })],
+  };
 }

@@ -5,7 +5,7 @@
 //
 // See https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination.
 import type { Container } from "@flotilla/api";
-import type { Sample } from "@flotilla/chaos-runner";
+import { type Sample, WEBSOCKET_CUT } from "@flotilla/chaos-runner";
 import { listContainers } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
@@ -36,11 +36,10 @@ import {
   TOLERANCE_MS,
 } from "./evidence.ts";
 import {
-  DEFAULT_GRACE_SECONDS,
   delayShutdown,
+  extendGrace,
   getGraceSeconds,
   getSleepSeconds,
-  patchPods,
   tryHooks,
 } from "./patches.ts";
 
@@ -54,6 +53,8 @@ const IN_PROGRESS_MS = 50;
  */
 const MAX_RACE_MS = 250;
 const MAX_RACES_PER_POD = 2;
+/** The connections of WebSockets that a load keeps open are older than this. */
+const MIN_WEBSOCKET_MS = 1000;
 /** Fewer errors than this may coincide with a shutdown by chance. */
 const MIN_ERRORS = 2;
 
@@ -62,18 +63,6 @@ function delayEach(workload: ObservedWorkload, suspects: readonly Container[]): 
   const all = listContainers(workload);
   const choices = [...suspects.map((container) => [container]), ...(all.length > 1 ? [all] : [])];
   return choices.flatMap((containers) => delayShutdown(workload, containers));
-}
-
-function extendGrace(workload: ObservedWorkload): Hypothesis {
-  const terminationGracePeriodSeconds = Math.max(
-    DEFAULT_GRACE_SECONDS,
-    2 * getGraceSeconds(workload),
-  );
-  return {
-    change: `a grace period of ${terminationGracePeriodSeconds} s`,
-    advice: "Raise terminationGracePeriodSeconds above the preStop hook plus the slowest request.",
-    patches: [patchPods(workload, { terminationGracePeriodSeconds })],
-  };
 }
 
 /** A container that has got SIGKILL at the end of its pod's grace period. */
@@ -147,7 +136,9 @@ function explainKills(
   reasons: readonly Kill["reason"][],
   explain: (kill: Kill, workload: ObservedWorkload) => Omit<Explanation, "failures">,
 ): Explanation[] {
-  return explainEach(evidence.workloads, (workload) => {
+  // Open WebSockets keep many servers from exiting, and `websockets-cut` reports their kills.
+  const others = evidence.workloads.filter((each) => !findCutPod(evidence, each));
+  return explainEach(others, (workload) => {
     const kills = listKills(evidence, workload).filter(({ reason }) => reasons.includes(reason));
     const [first] = kills;
     if (!first) return undefined;
@@ -159,6 +150,50 @@ function explainKills(
     return { workload: workload.id, failures, ...explain(first, workload) };
   });
 }
+
+const isCutWebSocket = ({ error }: Sample): boolean => error?.startsWith(WEBSOCKET_CUT) ?? false;
+
+/** Returns the terminating pod that had closed a connection last when the first WebSocket was cut. */
+function findCutPod(evidence: Evidence, workload: ObservedWorkload): PodRecord | undefined {
+  const first = evidence.failures.find(isCutWebSocket);
+  if (!first || !isGraceful(evidence.scenario)) return undefined;
+  const closures = evidence.connections
+    .map(({ server, startMs, end }) => ({ server, startMs, endMs: end?.atMs ?? Infinity }))
+    .filter(
+      ({ server, endMs }) => endMs <= first.endMs + TOLERANCE_MS && isTerminatingAt(server, endMs),
+    )
+    .filter(({ startMs, endMs }) => endMs - startMs > MIN_WEBSOCKET_MS)
+    .sort((a, b) => b.endMs - a.endMs);
+  const pod = closures[0]?.server;
+  return pod && workload.pods.includes(pod) ? pod : undefined;
+}
+
+export const webSocketsCut = defineDiagnosis({
+  name: "websockets-cut",
+  explain: (evidence, all) =>
+    explainEach(evidence.workloads, (workload) => {
+      const pod = findCutPod(evidence, workload);
+      const failures = all.filter(isCutWebSocket);
+      if (!pod || failures.length === 0) return undefined;
+
+      const kill = listKills(evidence, workload).find((each) => each.pod === pod);
+      const end = kill
+        ? `was killed at the end of its grace period of ${getGraceSeconds(workload)} s`
+        : "shut down";
+      const closing =
+        "the server must send each client a close frame with the code 1001, and then exit";
+      return {
+        workload: workload.id,
+        failures,
+        isObserved: true,
+        text: `each time, ${failures[0]?.error} when ${pod.name} ${end}`,
+        advice:
+          kill?.reason === "keptListening"
+            ? `The server doesn't react to SIGTERM, or a shell doesn't forward it. After that signal, ${closing}.`
+            : `After SIGTERM, ${closing}. Closing an HTTP server doesn't close its WebSockets.`,
+      };
+    }),
+});
 
 export const gracePeriodTooShort = defineDiagnosis({
   name: "grace-period-too-short",

@@ -1,8 +1,8 @@
 // What goes wrong when a pod gets requests before it can serve them.
 import type { Sample } from "@flotilla/chaos-runner";
 import { findBackends, findContainer } from "../model/application.ts";
-import type { ConnectionRecord, Period } from "../model/records.ts";
-import { isGraceful } from "../model/scenario.ts";
+import type { ConnectionRecord, Period, PodRecord } from "../model/records.ts";
+import { changesVersion, isGraceful } from "../model/scenario.ts";
 import { omitBackground } from "./background.ts";
 import { replaceBeforeSurging } from "./blocked.ts";
 import {
@@ -13,7 +13,6 @@ import {
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
-  findTarget,
   formatSeconds,
   getShutdown,
   hasResponse,
@@ -245,6 +244,16 @@ export const readyTooEarly = defineDiagnosis({
   },
 });
 
+/** Returns the burst of failures that began between a pod's creation and its readiness, if one did. */
+function findBurstDuringStart(pod: PodRecord, failures: readonly Sample[]): Sample[] {
+  const burst = takeBurst(failures.filter(({ endMs }) => endMs > pod.createdMs));
+  const [first] = burst;
+  if (!first || burst.length < MIN_BURST) return [];
+  const readyMs = pod.readyPeriods[0]?.fromMs ?? Infinity;
+  const atMs = getFailureMs(first) + TOLERANCE_MS;
+  return pod.createdMs < atMs && atMs < readyMs ? burst : [];
+}
+
 /**
  * Detects new pods that make the running ones fail before they get any request themselves: they
  * lock or migrate a table, clear a cache, or take the last connections of a database.
@@ -253,40 +262,32 @@ export const startupDisruptsOthers = defineDiagnosis({
   name: "startup-disrupts-others",
   explain(evidence, all) {
     const { scenario, workloads, startMs } = evidence;
-    const workload = findTarget(evidence);
-    if (!workload || (scenario.type !== "rollout" && scenario.type !== "scale-down")) return [];
+    const addsPods = ["rollout", "scale-down"].includes(scenario.type) || changesVersion(scenario);
     const candidates = omitBackground(evidence, all).filter(
       (failure) => hasResponse(failure) || isTimeout(failure),
     );
+    const started = workloads.filter(({ id }) => addsPods && id === (scenario.target ?? id));
 
-    const starts = workload.pods
-      .filter(({ createdMs }) => createdMs >= startMs)
-      .map((pod) => {
-        const readyMs = pod.readyPeriods[0]?.fromMs ?? Infinity;
-        const burst = takeBurst(candidates.filter((failure) => failure.endMs > pod.createdMs));
-        const [first] = burst;
-        const isCaused =
-          first !== undefined &&
-          burst.length >= MIN_BURST &&
-          getFailureMs(first) > pod.createdMs - TOLERANCE_MS &&
-          getFailureMs(first) < readyMs - TOLERANCE_MS;
-        return { pod, burst: isCaused ? burst : [] };
-      });
-    const shown = starts.find(({ burst: [first] }) => first && precedesShutdowns(workload, first));
-    const first = shown?.burst[0];
-    if (!shown || !first) return [];
+    return explainEach(started, (workload) => {
+      const starts = workload.pods
+        .filter(({ createdMs }) => createdMs >= startMs)
+        .map((pod) => ({ pod, burst: findBurstDuringStart(pod, candidates) }));
+      const shown = starts.find(
+        ({ burst: [first] }) => first && workloads.every((each) => precedesShutdowns(each, first)),
+      );
+      const first = shown?.burst[0];
+      if (!shown || !first) return undefined;
 
-    const period = { fromMs: first.startMs, toMs: shown.burst.at(-1)?.endMs ?? first.endMs };
-    const others = workloads.flatMap(({ pods }) => pods).filter((pod) => pod !== shown.pod);
-    return [
-      {
+      const period = { fromMs: first.startMs, toMs: shown.burst.at(-1)?.endMs ?? first.endMs };
+      const others = workloads.flatMap(({ pods }) => pods).filter((pod) => pod !== shown.pod);
+      return {
         workload: workload.id,
         failures: [...new Set(starts.flatMap(({ burst }) => burst))],
         text: `the running pods began to fail with "${first.error}"${quoteError(evidence, others, period)} while ${shown.pod.name} started, before it was ready`,
         hypotheses: replaceBeforeSurging(workload, evidence),
         advice:
-          "A starting pod must leave alone what the running pods use. Look for migrations that lock or drop tables, caches and files that it clears, and limits of connections that it uses up.",
-      },
-    ];
+          "A starting pod must leave alone what the running pods use. Look for migrations that lock or change tables, caches and files that it clears, and limits of connections that it uses up.",
+      };
+    }).slice(0, 1);
   },
 });

@@ -1,6 +1,16 @@
 // The optional file of `flotilla check`. docs/reference/check-file.md derives from it.
+import { dirname, resolve } from "node:path";
 import { parseFile, port, text } from "@flotilla/api/custom/file-format.ts";
-import { duration, durationToMs, HTTP_METHODS, HTTP_REQUEST } from "@flotilla/chaos-experiment";
+import {
+  duration,
+  durationToMs,
+  HTTP_METHODS,
+  HTTP_REQUEST,
+  listConflicts,
+  SESSION,
+  urlPath,
+} from "@flotilla/chaos-experiment";
+import { hasId } from "@flotilla/chaos-runner";
 import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
 
@@ -13,26 +23,90 @@ const between = (min: string, max: string) =>
     `must be between ${min} and ${max}`,
   );
 
-const request = z.strictObject({
+const destination = {
   host: text
     .optional()
     .describe(
       "The name of a Service, or a host of an Ingress or HTTPRoute. Required if the application has several entry points.",
     ),
-  port: port.optional().describe("The Service's port. Defaults to its first HTTP port."),
-  path: z
-    .string()
-    .regex(/^\/([^/\\\s]\S*)?$/)
-    .default("/")
-    .describe("The URL path, with its query."),
-  ...HTTP_REQUEST,
-  status: z
-    .int()
-    .min(200)
-    .max(599)
+  port: port
     .optional()
-    .describe("The expected status code. Defaults to the first one below 400 that is observed."),
-});
+    .describe("The Service's port. Defaults to its first port for the protocol."),
+  path: urlPath.default("/").describe("The URL path, with its query."),
+};
+
+const GRPC_METHOD = /^\/?(\w+\.)*\w+\/\w+$/;
+
+const request = z
+  .strictObject({
+    ...destination,
+    ...HTTP_REQUEST,
+    status: z
+      .int()
+      .min(200)
+      .max(599)
+      .optional()
+      .describe("The expected status code. Defaults to the first one below 400 that is observed."),
+    ...SESSION,
+    grpc: z
+      .strictObject({
+        method: z
+          .string()
+          .regex(GRPC_METHOD)
+          .describe("A unary method, such as `shop.Cart/Get` or `grpc.health.v1.Health/Check`."),
+        message: z
+          .record(z.string(), z.unknown())
+          .optional()
+          .describe("The fields of the request, named as in the proto file. Defaults to none."),
+        proto: text
+          .optional()
+          .describe(
+            "The proto file of the method, relative to the check file. Without it, the server is asked by reflection.",
+          ),
+      })
+      .optional()
+      .describe("Calls a gRPC method instead. It must return OK."),
+  })
+  .superRefine((fields, context) => {
+    const refuse = (field: string, message: string) =>
+      context.addIssue({ code: "custom", path: [field], message });
+    for (const [field, reason] of listConflicts(fields)) refuse(field, reason);
+    if (fields.grpc && fields.path !== "/") refuse("path", "doesn't apply with `grpc`");
+    if ((fields.grpc || fields.websocket) && fields.status) {
+      refuse("status", "only applies to HTTP");
+    }
+  });
+
+const processed = z
+  .strictObject({
+    request: z
+      .strictObject({ ...destination, ...HTTP_REQUEST, login: SESSION.login })
+      .optional()
+      .describe(
+        "Asks about one `{{id}}`. A status of 2xx means that it was processed, and 404 or a response without `contains` that it wasn't.",
+      ),
+    exec: z
+      .strictObject({
+        workload: text.describe("The workload in one of whose pods the command runs."),
+        container: text.optional().describe("The container. Defaults to the first."),
+        command: z.array(text).min(1).describe("The command and its arguments, with `{{id}}`."),
+      })
+      .optional()
+      .describe(
+        "Asks with a command instead. Any output means that the ID was processed, and none that it wasn't. It must exit with 0 or 1.",
+      ),
+    consumers: z
+      .array(text)
+      .max(20)
+      .optional()
+      .describe(
+        "The workloads that do the work. Defaults to those that only connect to what the requests reach.",
+      ),
+    timeout: between("1s", "5m")
+      .default("30s")
+      .describe("Work counts as lost once no more has been processed for this long."),
+  })
+  .refine(({ request, exec }) => !request !== !exec, "must have either `request` or `exec`");
 
 const limits = z.strictObject({
   timeout: between("1s", "20s").default("5s").describe("The time after which a request fails."),
@@ -97,6 +171,11 @@ export const CHECK_SCHEMA = z.strictObject({
     .max(MAX_REQUESTS)
     .default([])
     .describe("The requests to send. Defaults to a GET request to each entry point."),
+  processed: processed
+    .optional()
+    .describe(
+      "Finds [lost and duplicated work](../guides/check.md#lost-work). Each `{{id}}` in `requests` becomes a unique number, and this says whether it was processed. A response or output that is only a number says how often.",
+    ),
   perSecond: z
     .number()
     .min(5)
@@ -142,10 +221,11 @@ export const CHECK_SCHEMA = z.strictObject({
 
 export type CheckConfig = z.output<typeof CHECK_SCHEMA>;
 export type StandIn = CheckConfig["standIns"][number];
+export type Processed = NonNullable<CheckConfig["processed"]>;
 export type RequestConfig = CheckConfig["requests"][number];
 
 const REQUEST_FLAG = new RegExp(
-  `^(?:(${HTTP_METHODS.join("|")}) +)?(?:http://)?([-.a-z0-9]+)?(?::(\\d+))?(/\\S*)?$`,
+  `^(?:(${HTTP_METHODS.join("|")}) +)?(?:(http|ws|grpc)://)?([-.a-z0-9]+)?(?::(\\d+))?(/\\S*)?$`,
 );
 
 /**
@@ -166,12 +246,47 @@ export function readConfig(
   if (requests.length > MAX_REQUESTS) {
     throw new Error(`there are ${requests.length} requests, and the limit is ${MAX_REQUESTS}`);
   }
+  for (const { grpc } of config.requests) {
+    if (grpc?.proto) grpc.proto = resolve(dirname(file?.name ?? ""), grpc.proto);
+  }
+  validateIds(requests, config.processed);
   return { ...config, requests };
 }
 
+/** Returns whether a request has `{{id}}`. */
+export const isIdentified = ({
+  path,
+  body,
+  headers = {},
+}: Pick<RequestConfig, "path" | "body" | "headers">) =>
+  hasId(path, body, ...Object.values(headers));
+
+/** @throws Error if `{{id}}` is missing where it is needed, or is used where nothing replaces it */
+function validateIds(requests: readonly RequestConfig[], processed: Processed | undefined): void {
+  if (requests.some((each) => (each.grpc || each.websocket) && hasId(JSON.stringify(each)))) {
+    throw new Error("requests: {{id}} only applies to HTTP requests");
+  }
+  if (!processed) return;
+  if (!requests.some(isIdentified)) {
+    throw new Error("processed: no request has {{id}} in its path, headers or body");
+  }
+  const { request, exec } = processed;
+  if (!(request ? isIdentified(request) : hasId(...(exec?.command ?? [])))) {
+    throw new Error(`processed.${request ? "request" : "exec.command"} must have {{id}}`);
+  }
+}
+
 function parseRequest(flag: string): RequestConfig {
-  const [match, method, host, number, path] = REQUEST_FLAG.exec(flag) ?? [];
-  const { data } = request.safeParse({ method, host, port: number && Number(number), path });
+  const [match, method, scheme, host, number, path] = REQUEST_FLAG.exec(flag) ?? [];
+  const { data } = request.safeParse({
+    method,
+    host,
+    port: number && Number(number),
+    ...(scheme === "grpc" ? { grpc: { method: path } } : { path }),
+    ...(scheme === "ws" && { websocket: {} }),
+  });
   if (match && data) return data;
-  throw new Error(`--request "${flag}": write it as /cart, web/cart or "POST web:8080/cart"`);
+  throw new Error(
+    `--request "${flag}": write it as /cart, web/cart, "POST web:8080/cart", ws://web/chat or grpc://api/shop.Cart/Get`,
+  );
 }

@@ -29,6 +29,8 @@ export interface Source {
   /** Helm's release name, and its flags such as `--values`. */
   release: string;
   helmArgs: readonly string[];
+  /** Whether a chart is rendered as for `helm upgrade`, which leaves out the directory crds. */
+  isUpgrade?: boolean;
   /** The binary that builds a kustomization. Defaults to the kubectl on the PATH. */
   kubectlBinary?: string;
   /** The complete environment of the kubectl that builds a kustomization. */
@@ -55,12 +57,13 @@ export async function readManifests(source: Source, kubectl: Environment): Promi
   return objects;
 }
 
+export const isChart = (path: string): boolean =>
+  existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz");
+
 /** Returns the YAML of a chart, of a kustomization, or of each plain file. */
 async function render(source: Source, kubectl: Environment) {
   const { path, helmArgs } = source;
-  if (existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz")) {
-    return [{ source: path, text: await renderChart(source) }];
-  }
+  if (isChart(path)) return [{ source: path, text: await renderChart(source) }];
   if (helmArgs.length > 0) {
     throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
   }
@@ -105,8 +108,9 @@ function withLimit(kubectl: Environment): Environment {
   return { ...kubectl, files: { ...kubectl.files, read } };
 }
 
-function renderChart({ path, namespace, release, helmArgs }: Source): Promise<string> {
-  const flags = ["--include-crds", "--skip-tests", `--namespace=${namespace}`, ...helmArgs];
+function renderChart({ path, namespace, release, helmArgs, isUpgrade }: Source): Promise<string> {
+  const mode = isUpgrade ? "--is-upgrade" : "--include-crds";
+  const flags = [mode, "--skip-tests", `--namespace=${namespace}`, ...helmArgs];
   const argv = ["helm", "template", ...flags, "--", release, path];
   return run(argv, { timeoutMs: RENDER_TIMEOUT_MS }).catch((error) => {
     if (!(error instanceof CommandError)) throw error;

@@ -56,12 +56,16 @@ export interface ServiceRef {
 
 /** Where requests enter the cluster. */
 export type Route =
-  | { kind: "Service" }
-  | { kind: "Ingress"; host: string | undefined }
+  | { kind: "Service"; isTls?: boolean }
+  | { kind: "Ingress"; host: string | undefined; isTls?: boolean }
   | { kind: "Gateway"; host: string | undefined; gateway: ServiceRef };
 
 /** A request that the load repeats. */
-export interface Request extends Pick<HttpTarget, "method" | "headers" | "body"> {
+export interface Request
+  extends Pick<
+    HttpTarget,
+    "method" | "headers" | "body" | "contains" | "login" | "websocket" | "grpc"
+  > {
   route: Route;
   /** The Service that responds. */
   backend: ServiceRef;
@@ -98,8 +102,8 @@ export interface Behavior {
   /** How long the slowest pod took to become ready. */
   startupMs: number;
   baseline: Baseline;
-  /** Where the workloads accept WebSockets. */
-  webSockets: { workload: string; path: string }[];
+  /** The IDs of the workloads that may process what the requests hand in, with `processed`. */
+  consumers: string[];
   /** The Services' ports that had no traffic although their workloads did, such as "9000 (grpc)". */
   idlePorts: { workload: string; port: string }[];
 }
@@ -188,20 +192,39 @@ export const findBackends = (workloads: readonly Workload[], backend: ServiceRef
       services.some(({ metadata }) => metadata.name === backend.name),
   );
 
-/** Describes a request, for example as "GET / on the Service web:80". */
-export function describeRequest({ method = "GET", path, route, backend }: Request): string {
-  const service = `the Service ${backend.name}:${backend.port}`;
-  if (route.kind === "Service") return `${method} ${path} on ${service}`;
-  return `${method} ${route.host ?? ""}${path} through the ${route.kind} to ${service}`;
+function describeAction({ method = "GET", grpc, websocket }: Request): string {
+  if (grpc) return "gRPC";
+  return websocket ? "WebSockets to" : method;
 }
+
+/** Describes a request, for example as "GET / on the Service web:80". */
+export function describeRequest(request: Request): string {
+  const { path, route, backend, login } = request;
+  const service = `the Service ${backend.name}:${backend.port}`;
+  const extras = [usesTls(route) && "TLS", login && "a login"].filter(Boolean).join(" and ");
+  const way =
+    route.kind === "Service"
+      ? `${path} on ${service}`
+      : `${route.host ?? ""}${path} through the ${route.kind} to ${service}`;
+  return `${describeAction(request)} ${way}${extras && ` with ${extras}`}`;
+}
+
+const usesTls = (route: Route): boolean => route.kind !== "Gateway" && route.isTls === true;
 
 /** Returns a request in the terms of an experiment file. */
 export function toHttpTarget(request: Request, placement: Placement): HttpTarget {
-  const { route, backend, path, method, body, status = 200 } = request;
+  const { route, backend, path, shallow, headers: own, status = 200, ...fields } = request;
+  const tls = usesTls(route);
   const send = (service: ServiceRef, host?: string): HttpTarget => {
-    const headers = { ...(host && { host: host.replace(/^\*/, "check") }), ...request.headers };
+    const headers = { ...(host && { host: host.replace(/^\*/, "check") }), ...own };
     const hasHeaders = Object.keys(headers).length > 0;
-    return { service: { ...service, path }, method, ...(hasHeaders && { headers }), body, status };
+    return {
+      service: { ...service, path },
+      ...(tls && { tls }),
+      ...fields,
+      ...(hasHeaders && { headers }),
+      status,
+    };
   };
 
   switch (route.kind) {
@@ -209,7 +232,7 @@ export function toHttpTarget(request: Request, placement: Placement): HttpTarget
       return send({ ...backend, namespace: placeNamespace(placement, backend.namespace) });
     case "Ingress":
       return send(
-        { namespace: "kube-system", name: "ingress", port: 80 },
+        { namespace: "kube-system", name: "ingress", port: tls ? 443 : 80 },
         placeHost(placement, route.host),
       );
     case "Gateway": {

@@ -42,6 +42,8 @@ export interface PodRecord {
   exits: ContainerExit[];
   /** When the kubelet began to stop a container whose liveness probe had failed. */
   livenessKills: { container: string; atMs: number }[];
+  /** Whether the liveness probe that led to the first of those kills got no response in time. */
+  hasLivenessTimedOut?: boolean;
   /** The kubelet's message about the last failure of a readiness probe. */
   readinessFailure?: string;
   termination?: {
@@ -69,4 +71,19 @@ export interface ConnectionRecord {
   isAccepted: boolean;
   /** When and how the connection ended. A reset may have come from either side. */
   end: { atMs: number; how: "closedByClient" | "closedByServer" | "reset" } | undefined;
+}
+
+/** The ID of a request whose work the application has acknowledged. */
+export type Job = string;
+
+/** What has become of the jobs of a run. */
+export interface WorkRecord {
+  /** The number of jobs. */
+  acknowledged: number;
+  lost: Job[];
+  duplicated: Job[];
+  /** How long no job had been done when the others counted as lost. */
+  timeoutMs: number;
+  /** Why nothing is known about some jobs, if that is so. */
+  problem?: string;
 }

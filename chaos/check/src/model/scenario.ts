@@ -1,4 +1,6 @@
 export const SCENARIO_TYPES = [
+  "upgrade",
+  "rollback",
   "rollout",
   "broken-rollout",
   "scale-down",
@@ -33,7 +35,11 @@ export const touchesNodes = ({ type }: Scenario): boolean =>
  * to fail.
  */
 export const isGraceful = ({ type }: Scenario): boolean =>
-  ["rollout", "broken-rollout", "scale-down", "drain"].includes(type);
+  ["upgrade", "rollback", "rollout", "broken-rollout", "scale-down", "drain"].includes(type);
+
+/** Returns whether a scenario goes from one version of the application to the other. */
+export const changesVersion = ({ type }: Scenario): boolean =>
+  type === "upgrade" || type === "rollback";
 
 /** Returns whether a scenario takes away something that the application calls. */
 export const removesDependency = ({ type }: Scenario): boolean =>

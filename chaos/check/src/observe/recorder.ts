@@ -22,6 +22,7 @@ const RECONNECT_INTERVAL_MS = 500;
  */
 const MAX_CONNECTIONS = 400_000;
 const LIVENESS_KILL = /^Container (\S+) failed liveness probe/;
+const TIMEOUT = /deadline exceeded|timed out|timeout/i;
 
 export interface RecorderDeps {
   clock: Clock;
@@ -189,6 +190,10 @@ export class Recorder {
 
     const container = reason === "Killing" && LIVENESS_KILL.exec(message)?.[1];
     if (container) record?.livenessKills.push({ container, atMs });
+    // A probe that is still running when the kubelet stops the container is refused or reset.
+    if (record?.livenessKills.length === 0 && message.startsWith("Liveness probe ")) {
+      record.hasLivenessTimedOut = TIMEOUT.test(message);
+    }
     if (record?.termination && reason === "FailedPreStopHook") {
       record.termination.hasHookFailed = true;
     }

@@ -69,8 +69,14 @@ async function findCapacity(maxPerSecond: number, measure: Measure): Promise<num
  */
 export async function calibrate(maxPerSecond: number, measure: Measure): Promise<Baseline> {
   const capacity = await findCapacity(HEADROOM * maxPerSecond, measure);
-  const perSecond = Math.max(MIN_PER_SECOND, capacity / HEADROOM);
+  return runControl(Math.max(MIN_PER_SECOND, capacity / HEADROOM), measure);
+}
 
+/**
+ * Measures the requests without a fault.
+ * @throws Error if too many fail
+ */
+export async function runControl(perSecond: number, measure: Measure): Promise<Baseline> {
   const samples = await measure(perSecond, CONTROL_MS);
   const failures = samples.filter(isFailure);
   if (getFailureShare(samples) > MAX_FAILURE_SHARE) {

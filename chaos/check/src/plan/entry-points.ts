@@ -11,6 +11,7 @@ import {
   type Workload,
 } from "../model/application.ts";
 
+const GRPC_HEALTH_CHECK = "/grpc.health.v1.Health/Check";
 const HEALTH_PATH = /^\/(.*\/)?(health|ready|readiness|live|liveness|ping|status)z?(\/|\?|$)/;
 
 /** Returns whether no user calls a Service or a port, judging by its name. */
@@ -22,6 +23,8 @@ export type EntryPoint = Request[];
 
 export interface EntryPoints {
   found: EntryPoint[];
+  /** Whether there is a route or a port for plain HTTP. Otherwise `found` has HTTPS and gRPC. */
+  hasHttp: boolean;
   /** Whether nothing exposes the application, so that these are all of its HTTP Services. */
   areInternal: boolean;
   /** The Ingresses and HTTPRoutes that no request can use. */
@@ -35,7 +38,12 @@ const filterByKind = <T extends KubeObject>(objects: readonly KubeObject[], kind
 const toPath = (pattern = "/"): string => /^\/([-\w.~][-\w.~/]*)?/.exec(pattern)?.[0] ?? "/";
 
 function listIngressRequests(objects: readonly KubeObject[], services: readonly Service[]) {
-  return filterByKind<Ingress>(objects, "Ingress").flatMap(({ metadata, spec }) => {
+  const ingresses = filterByKind<Ingress>(objects, "Ingress");
+  const secured: (string | undefined)[] = ingresses
+    .flatMap(({ spec }) => spec?.tls ?? [])
+    .flatMap(({ hosts = [] }) => hosts);
+
+  return ingresses.flatMap(({ metadata, spec }) => {
     const { namespace = "" } = metadata;
     return listRules(spec).flatMap(({ host, http }) =>
       (http?.paths ?? [])
@@ -44,7 +52,11 @@ function listIngressRequests(objects: readonly KubeObject[], services: readonly 
           const { ports } = findService(services, namespace, name)?.spec ?? {};
           const port = ref?.number ?? ports?.find((each) => each.name === ref?.name)?.port;
           if (!port) return undefined;
-          const route = { kind: "Ingress", host } as const;
+          const route = {
+            kind: "Ingress",
+            host,
+            ...(secured.includes(host) && { isTls: true }),
+          } as const;
           return { route, backend: { namespace, name, port }, path: toPath(path) };
         })
         .filter((request) => request !== undefined),
@@ -93,15 +105,36 @@ const listServices = (workloads: readonly Workload[]): Service[] => [
   ).values(),
 ];
 
-/** Returns a request for "/", unless the Service has no cluster IP or no such port. */
-export function requestService({ metadata, spec }: Service, number?: number): Request | undefined {
+/**
+ * Returns a request for "/", unless the Service has no cluster IP or no such port.
+ * @param wanted the number of the port, or its protocol
+ */
+export function requestService(
+  { metadata, spec }: Service,
+  wanted: number | "http" | "https" | "grpc" = "http",
+): Request | undefined {
   const { namespace = "", name = "" } = metadata;
-  const { port } =
-    spec?.ports?.find((each) =>
-      number ? each.port === number : guessProtocol(each) === "http" && !isForMonitoring(each.name),
-    ) ?? {};
-  if (!port || spec?.clusterIP === "None") return undefined;
-  return { route: { kind: "Service" }, backend: { namespace, name, port }, path: "/" };
+  const found = spec?.ports?.find((each) =>
+    typeof wanted === "number"
+      ? each.port === wanted
+      : guessProtocol(each) === wanted && !isForMonitoring(each.name),
+  );
+  if (!found || spec?.clusterIP === "None") return undefined;
+  const route = {
+    kind: "Service",
+    ...(guessProtocol(found) === "https" && { isTls: true }),
+  } as const;
+  return { route, backend: { namespace, name, port: found.port }, path: "/" };
+}
+
+/** Returns requests for the Services of an application that has no plain HTTP. */
+function listOtherProtocols(services: readonly Service[]): EntryPoint[] {
+  const healthCheck = { path: GRPC_HEALTH_CHECK, grpc: { message: "" }, shallow: "a health check" };
+  const requests = services.map((service) => {
+    const grpc = requestService(service, "grpc");
+    return grpc ? { ...grpc, ...healthCheck } : requestService(service, "https");
+  });
+  return requests.filter((request) => request !== undefined).map((request) => [request]);
 }
 
 function listProbePaths(workloads: readonly Workload[], { backend }: Request): string[] {
@@ -166,7 +199,8 @@ export function findEntryPoints(
     ...filterByKind(objects, "Ingress"),
     ...filterByKind(objects, "HTTPRoute"),
   ].filter((route) => listRouted([route, ...gateways], workloads).length === 0);
-  return { found, areInternal, unused };
+  const hasHttp = found.length > 0;
+  return { found: hasHttp ? found : listOtherProtocols(services), hasHttp, areInternal, unused };
 }
 
 /**
@@ -175,11 +209,15 @@ export function findEntryPoints(
  * @throws Error if there is none, or several
  */
 export function resolveRequest(
-  { host, port, ...fields }: RequestConfig,
+  { host, port, grpc, ...given }: RequestConfig,
   entryPoints: readonly Request[],
   objects: readonly KubeObject[],
   workloads: readonly Workload[],
 ): Request {
+  // The message of a gRPC request is serialized later, because that may need the server.
+  const fields = grpc
+    ? { ...given, path: grpc.method.replace(/^\/?/, "/"), grpc: { message: "" } }
+    : given;
   const services = listServices(workloads);
   const routed = listRouted(objects, workloads);
   const hosts = [
@@ -198,17 +236,25 @@ export function resolveRequest(
     );
     const only = new Set(origins).size === 1 && (byPrefix(entryPoints) ?? entryPoints[0]);
     if (!only) throw new Error(`the request for ${fields.path} needs a host; ${choices}`);
-    return { ...only, ...fields, backend: { ...only.backend, port: port ?? only.backend.port } };
+    return {
+      route: only.route,
+      headers: only.headers,
+      ...fields,
+      backend: { ...only.backend, port: port ?? only.backend.port },
+    };
   }
 
   const service = services.find(({ metadata: { name, namespace } }) =>
     [name, `${name}.${namespace}`].includes(host),
   );
   if (service) {
-    const request = requestService(service, port);
+    const protocols = grpc ? (["grpc", "http"] as const) : (["http", "https"] as const);
+    const [request] = (port ? [port] : protocols)
+      .map((wanted) => requestService(service, wanted))
+      .filter((each) => each !== undefined);
     if (request) return { ...request, ...fields };
     throw new Error(
-      `the Service ${host} is headless, or has no ${port ? `port ${port}` : "HTTP port"}`,
+      `the Service ${host} is headless, or has no ${port ? `port ${port}` : `${grpc ? "gRPC" : "HTTP"} port`}`,
     );
   }
 

@@ -139,6 +139,13 @@ function buildStep(input: ExperimentInput): Step {
   const deletePods = buildTemplate("pod-kill", "pods", { mode: "all", selector, gracePeriod: 1 });
 
   switch (scenario.type) {
+    case "upgrade":
+    case "rollback": {
+      // The check applies the objects itself, so this only names them.
+      const manifests = [`the ${scenario.type === "upgrade" ? "new" : "old"} version`];
+      return once(buildTemplate("rollout", "pods", { manifests, timeout }), 4 * operationMs);
+    }
+
     case "rollout":
     case "scale-down":
       return once(buildTemplate(scenario.type, "pods", { selector, timeout }), 2 * operationMs);
@@ -230,7 +237,7 @@ export function writeScenario(input: ExperimentInput): string {
   }));
 
   return writeExperiment(scenario.name, {
-    description: `${scenario.title.replace(/^a/, "A")}.`,
+    description: `${scenario.title.replace(/^./, (letter) => letter.toUpperCase())}.`,
     proxyMode: "nftables",
     steadyState,
     load,

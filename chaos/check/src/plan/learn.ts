@@ -1,12 +1,25 @@
 // Learns how an application behaves, by sending it requests and watching its connections.
 import type { KubeObject } from "@flotilla/api";
 import { type Clock, errorMessage, isNonEmpty, retry, sleep, withTimeout } from "@flotilla/base";
-import type { RequestDeps } from "@flotilla/chaos-runner";
-import { httpCaller, isFailure, prepareCall } from "@flotilla/chaos-runner";
+import {
+  createHttpClient,
+  createHttpSender,
+  type HttpResult,
+  isFailure,
+  prepareCall,
+  type RequestDeps,
+  requireContents,
+} from "@flotilla/chaos-runner";
 import type { Copy } from "../copies/copies.ts";
 import { describeObject } from "../copies/relocate.ts";
 import { isTimeout } from "../diagnoses/evidence.ts";
-import { type CheckConfig, MAX_REQUESTS, type RequestConfig } from "../input/config.ts";
+import {
+  type CheckConfig,
+  isIdentified,
+  MAX_REQUESTS,
+  type Processed,
+  type RequestConfig,
+} from "../input/config.ts";
 import {
   type Behavior,
   type Call,
@@ -20,7 +33,7 @@ import {
 } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import type { Recorder } from "../observe/recorder.ts";
-import { calibrate, createLoad } from "./calibrate.ts";
+import { calibrate, createLoad, runControl } from "./calibrate.ts";
 import {
   type EntryPoint,
   findEntryPoints,
@@ -28,7 +41,7 @@ import {
   isHealthCheck,
   resolveRequest,
 } from "./entry-points.ts";
-import { findWebSocket } from "./websockets.ts";
+import { readProtoFile, reflect, serializeMessage } from "./grpc.ts";
 
 /**
  * How long to retry a first request. A pod without a readiness probe may not listen yet, and the
@@ -39,6 +52,9 @@ const RETRY_INTERVAL_MS = 250;
 /** kube-proxy syncs at most once a second. */
 const PROXY_DELAY_MS = 1500;
 const WARM_UP = { perSecond: 10, durationMs: 1000, maxRounds: 15 };
+/** The default paths of common frameworks. A WebSocket on another path isn't noticed. */
+const WEBSOCKET_PATHS = ["/ws", "/websocket", "/cable", "/socket.io/?EIO=4&transport=websocket"];
+const WEBSOCKET_TIMEOUT_MS = 1000;
 const NOT_FOUND = 404;
 const MAX_REDIRECTS = 3;
 const LOGIN_PATH = /\b(log[-_]?in|sign[-_]?in|sso|saml|oauth2?|auth|authorize)\b/i;
@@ -67,23 +83,43 @@ class RequestError extends Error {
   }
 }
 
+/** Exchanges a request's first messages. Only plain HTTP has a response to look at. */
+async function exchange(
+  request: Request,
+  placement: Placement,
+  deps: LearnDeps,
+  signal: AbortSignal,
+) {
+  const target = toHttpTarget(request, placement);
+  if (request.grpc || request.websocket) {
+    const { attempt, close } = await createHttpClient(target, 0, deps.requests);
+    await attempt(signal).finally(close);
+    return { status: target.status, text: "", cookies: [] };
+  }
+
+  const sender = await createHttpSender({ ...target, status: request.status }, 0, deps.requests);
+  return sender.send(deps.requests.createId(), signal).finally(sender.close);
+}
+
 /**
  * Sends a request once, and resolves to its response.
- * @throws RequestError if there is no response
+ * @throws RequestError if there is no response, or it lacks the expected text
  */
-function send(request: Request, placement: Placement, deps: LearnDeps) {
+function send(request: Request, placement: Placement, deps: LearnDeps): Promise<HttpResult> {
   const { clock, requestTimeoutMs } = deps;
   return withTimeout(clock, requestTimeoutMs, async (timeout) => {
     try {
-      const call = await prepareCall(toHttpTarget(request, placement), deps.requests);
       const signal = AbortSignal.any([timeout, deps.signal]);
-      return await httpCaller(call, deps.requests)(signal);
+      const result = await exchange(request, placement, deps, signal);
+      if (!request.grpc) requireContents(result, request.contains);
+      return result;
     } catch (error) {
       deps.signal.throwIfAborted();
       const reason = timeout.aborted
         ? `no response within ${requestTimeoutMs} ms`
         : errorMessage(error);
-      throw new RequestError(request, reason, { isRetriable: true, cause: error });
+      const isRetriable = reason !== "gRPC UNIMPLEMENTED";
+      throw new RequestError(request, reason, { isRetriable, cause: error });
     }
   });
 }
@@ -108,11 +144,14 @@ export function tryRequest(
     signal.throwIfAborted();
     const { status, text } = await send(request, placement, deps);
     // An expected status says that the user knows what the request does.
-    if (status === request.status) return request;
+    if (status === request.status || request.grpc || request.websocket) return request;
     // A proxy's redirect never reaches the application.
     if (!request.status && status < (isProxied ? 300 : 400)) {
       const isLogin = LOGIN_PATH.test(request.path) || PASSWORD_FIELD.test(text);
-      const page = isLogin && (request.method ?? "GET") === "GET" ? "a login page" : undefined;
+      const page =
+        isLogin && !request.contains && (request.method ?? "GET") === "GET"
+          ? "a login page"
+          : undefined;
       return { ...request, status, shallow: status >= 300 ? "a redirect" : page };
     }
 
@@ -212,7 +251,7 @@ function listReached(requests: readonly Request[], calls: readonly Call[], { wor
 
 async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: LearnDeps) {
   const { placement, workloads } = copy;
-  const { found, areInternal, unused } = findEntryPoints(objects, workloads);
+  const { found, areInternal, unused, hasHttp } = findEntryPoints(objects, workloads);
   const tried = await Promise.all(found.map((each) => tryEntryPoint(each, placement, deps)));
   // Several paths of an Ingress may have fallen back to the same request.
   const all = tried.map(({ request }) => request).filter((request) => request !== undefined);
@@ -231,13 +270,14 @@ async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: Le
     ({ request, problems }) =>
       problems.length > 0 && (!request || used.includes(describeRequest(request))),
   );
-  return { requests, failed, unused };
+  return { requests, failed, unused, hasHttp };
 }
 
 async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: LearnDeps) {
-  const { requests, failed, unused } = await findRequests(objects, copy, deps);
+  const { requests, failed, unused, hasHttp } = await findRequests(objects, copy, deps);
   const problems = failed.flatMap(({ problems }) => problems);
-  if (requests.length === 0 && problems.length > 0) {
+  // An application without plain HTTP may need a certificate, or have no health service.
+  if (requests.length === 0 && problems.length > 0 && hasHttp) {
     const why = problems.map((problem) => `\n  ${problem}`).join("");
     throw new Error(
       `no request works, so there is nothing to measure. Give one with --request.${why}`,
@@ -263,6 +303,40 @@ async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: L
   return requests.slice(0, MAX_REQUESTS);
 }
 
+/** Serializes the message of a gRPC request. An empty message needs no schema. */
+async function addMessage(
+  request: Request,
+  { grpc }: RequestConfig,
+  { placement }: Copy,
+  deps: LearnDeps,
+): Promise<Request> {
+  if (!grpc || (!grpc.message && !grpc.proto)) return request;
+  const { callGrpc } = await import("@flotilla/chaos-runner/grpc");
+  const callMethod = async (path: string, message: Buffer) => {
+    const call = await prepareCall(toHttpTarget({ ...request, path }, placement), deps.requests);
+    return withTimeout(deps.clock, deps.requestTimeoutMs, (signal) =>
+      callGrpc(call, message, signal),
+    );
+  };
+  const reflectOnce = () => reflect(request.path.split("/")[1] ?? "", callMethod);
+  // A server without a readiness probe may not listen yet.
+  const isRetriable = (error: unknown) =>
+    /No connection|Connection dropped/.test(errorMessage(error));
+  const retrying = { timeoutMs: RESPONSE_TIMEOUT_MS, intervalMs: RETRY_INTERVAL_MS, isRetriable };
+
+  try {
+    const root = grpc.proto
+      ? readProtoFile(grpc.proto)
+      : await retry(deps.clock, retrying, reflectOnce);
+    return {
+      ...request,
+      grpc: { message: serializeMessage(root, grpc.method, grpc.message ?? {}) },
+    };
+  } catch (error) {
+    throw new Error(`${describeRequest(request)}: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
 async function resolveRequests(
   given: readonly RequestConfig[],
   objects: readonly KubeObject[],
@@ -277,7 +351,8 @@ async function resolveRequests(
 
   const requests: Request[] = [];
   for (const config of given) {
-    const request = resolveRequest(config, entryPoints, objects, copy.workloads);
+    const resolved = resolveRequest(config, entryPoints, objects, copy.workloads);
+    const request = await addMessage(resolved, config, copy, deps);
     try {
       const wanted = { ...request, status: config.status };
       requests.push(await tryRequest(wanted, copy.placement, deps, { isExpected: true }));
@@ -290,8 +365,34 @@ async function resolveRequests(
   return requests;
 }
 
+/** Returns a request for each Service that turns out to accept WebSockets, and has none yet. */
+async function findWebSockets(requests: readonly Request[], { placement }: Copy, deps: LearnDeps) {
+  const impatient = { ...deps, requestTimeoutMs: WEBSOCKET_TIMEOUT_MS };
+  const byService = Map.groupBy(requests, ({ backend }) => `${backend.namespace}/${backend.name}`);
+
+  const found: Request[] = [];
+  for (const own of byService.values()) {
+    const [first] = own;
+    if (!first || own.some(({ grpc, websocket }) => grpc || websocket)) continue;
+    const { route, backend, headers, login } = first;
+    const plain = own.filter((each) => (each.method ?? "GET") === "GET" && !isIdentified(each));
+    const candidates = [...plain.map(({ path }) => path), ...WEBSOCKET_PATHS].map(
+      (path): Request => ({ route, backend, headers, login, path, websocket: {} }),
+    );
+    for (const candidate of candidates) {
+      const works = await send(candidate, placement, impatient).catch((error) => {
+        if (!(error instanceof RequestError)) throw error;
+      });
+      if (!works) continue;
+      found.push(candidate);
+      break;
+    }
+  }
+  return found;
+}
+
 /**
- * Finds requests that work. There are none if no Service has an HTTP port.
+ * Finds requests that work. There are none if no Service has a port for HTTP or gRPC.
  * @param given the user's requests. Without any, it looks for entry points
  * @throws Error if all of them fail
  */
@@ -305,11 +406,12 @@ export async function chooseRequests(
   const requests = await (given.length > 0
     ? resolveRequests(given, objects, copy, deps)
     : guessRequests(objects, copy, deps));
-  return requests.map((request, i) =>
-    isHealthCheck(copy.workloads, request) && given[i]?.status === undefined
+  const judged = requests.map((request, i) =>
+    isHealthCheck(copy.workloads, request) && !request.grpc && given[i]?.status === undefined
       ? { ...request, shallow: "a health check" }
       : request,
   );
+  return [...judged, ...(await findWebSockets(requests, copy, deps))];
 }
 
 function listIdlePorts(
@@ -340,17 +442,26 @@ function listIdlePorts(
     });
 }
 
-async function listWebSockets(
-  requests: readonly Request[],
-  { placement, workloads }: Copy,
-  deps: LearnDeps,
-) {
-  const paths = new Map<string, string>();
-  for (const request of requests) {
-    const path = await findWebSocket(request, placement, deps);
-    if (path) for (const { id } of findBackends(workloads, request.backend)) paths.set(id, path);
+/**
+ * Follows a queue to its consumers: they get no requests, but connect to something that does.
+ * @throws Error if the user has named a workload that doesn't exist
+ */
+function listConsumers(
+  { consumers, exec }: Processed,
+  calls: readonly Call[],
+  reached: readonly string[],
+  { workloads }: Copy,
+): string[] {
+  const ids = workloads.map(({ id }) => id);
+  const unknown = [...(consumers ?? []), exec?.workload].find((id) => id && !ids.includes(id));
+  if (unknown) {
+    throw new Error(`processed: there is no workload ${unknown}; use one of ${ids.join(", ")}`);
   }
-  return [...paths].map(([workload, path]) => ({ workload, path }));
+  if (consumers) return consumers;
+  return ids.filter(
+    (id) =>
+      !reached.includes(id) && calls.some(({ from, to }) => from === id && reached.includes(to)),
+  );
 }
 
 /**
@@ -359,7 +470,7 @@ async function listWebSockets(
  */
 export async function learnBehavior(
   requests: Request[],
-  { perSecond }: Pick<CheckConfig, "perSecond">,
+  { perSecond, processed }: Pick<CheckConfig, "perSecond" | "processed">,
   copy: Copy,
   deps: LearnDeps,
 ): Promise<Behavior> {
@@ -381,6 +492,38 @@ export async function learnBehavior(
     baseline,
     startupMs: Math.max(0, ...startups),
     idlePorts: listIdlePorts(copy, reached, recorder),
-    webSockets: await listWebSockets(requests, copy, deps),
+    consumers: processed ? listConsumers(processed, calls, reached, copy) : [],
   };
+}
+
+/**
+ * Finds out which of the new version's requests the old version serves too, and runs its control.
+ * @throws Error if it serves none of them, or too many fail without a fault
+ */
+export async function learnOldBehavior(
+  behavior: Behavior,
+  copy: Copy,
+  deps: LearnDeps,
+): Promise<Behavior> {
+  if (behavior.requests.length === 0) return behavior;
+  await waitForProxies(deps);
+  const tried = await Promise.allSettled(
+    behavior.requests.map((request) => tryRequest(request, copy.placement, deps)),
+  );
+  deps.signal.throwIfAborted();
+  const requests = tried.filter((each) => each.status === "fulfilled").map(({ value }) => value);
+  const problems = tried
+    .filter((each) => each.status === "rejected")
+    .map(({ reason }) => errorMessage(reason));
+  if (requests.length === 0) throw new Error(problems.join("; "));
+  for (const problem of problems) deps.skip(`In the old version, ${problem}`);
+
+  await warmUp(requests, copy, deps);
+  const perSecond = (behavior.baseline.perSecond * requests.length) / behavior.requests.length;
+  const baseline = await runControl(perSecond, createLoad(requests, copy.placement, deps));
+
+  const calls = [...behavior.calls, ...listCalls(copy, deps.recorder)];
+  const reached = [...new Set([...behavior.reached, ...listReached(requests, calls, copy)])];
+  const distinct = new Map(calls.map((call) => [`${call.from} ${call.to}`, call]));
+  return { ...behavior, requests, baseline, reached, calls: [...distinct.values()] };
 }

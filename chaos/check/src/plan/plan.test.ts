@@ -97,7 +97,7 @@ const behavior: Behavior = {
   reached: ["web", "db"],
   startupMs: 1000,
   baseline: BASELINE,
-  webSockets: [],
+  consumers: [],
   idlePorts: [],
 };
 

@@ -1,11 +1,16 @@
 // Decides which scenarios apply to an application. Pure.
 import { findRolloutProblem } from "@flotilla/chaos-runner";
 import { type Behavior, isBuiltIn, isStandIn, type Workload } from "../model/application.ts";
-import { SCENARIO_TYPES, type Scenario, type ScenarioType } from "../model/scenario.ts";
+import {
+  changesVersion,
+  SCENARIO_TYPES,
+  type Scenario,
+  type ScenarioType,
+} from "../model/scenario.ts";
 
 const MAX_NAME_LENGTH = 63;
 
-type Traffic = Pick<Behavior, "requests" | "calls" | "reached">;
+type Traffic = Pick<Behavior, "requests" | "calls" | "reached" | "consumers">;
 
 interface Definition {
   /** The scenario's title. If it hits one workload, that workload's name is appended. */
@@ -15,10 +20,14 @@ interface Definition {
 }
 
 const isReached = ({ id }: Workload, { reached }: Traffic) => reached.includes(id);
+const isNeeded = (workload: Workload, traffic: Traffic) =>
+  isReached(workload, traffic) || traffic.consumers.includes(workload.id);
 const canRollOut = (workload: Workload) =>
   isBuiltIn(workload) && findRolloutProblem(workload.object) === undefined;
 
 const DEFINITIONS: Record<ScenarioType, Definition> = {
+  upgrade: { title: "the upgrade" },
+  rollback: { title: "the rollback" },
   // Even without requests, it shows whether pods exit in time.
   rollout: { title: "a rollout of", hits: canRollOut },
   "broken-rollout": {
@@ -30,9 +39,9 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
     hits: (workload, behavior) =>
       ["Deployment", "StatefulSet"].includes(workload.kind) &&
       workload.replicas > 1 &&
-      isReached(workload, behavior),
+      isNeeded(workload, behavior),
   },
-  crash: { title: "a crash of", hits: isReached },
+  crash: { title: "a crash of", hits: isNeeded },
   "dependency-down": {
     title: "an outage of",
     hits: ({ id }, { calls }) => calls.some(({ to }) => to === id),
@@ -49,15 +58,21 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
 };
 
 /** Returns the scenarios in the order in which they run. Entry points come first. */
-export function listScenarios(workloads: readonly Workload[], behavior: Traffic): Scenario[] {
+export function listScenarios(
+  workloads: readonly Workload[],
+  behavior: Traffic,
+  { hasOldVersion = false } = {},
+): Scenario[] {
   const rank = ({ id }: Workload) => [...behavior.reached, id].indexOf(id);
   const sorted = workloads.toSorted((a, b) => rank(a) - rank(b));
 
   return SCENARIO_TYPES.flatMap((type): Scenario[] => {
     const { title, hits } = DEFINITIONS[type];
     if (!hits) {
+      const scenario = { name: type, type, title };
+      if (changesVersion(scenario) && !hasOldVersion) return [];
       const needsRequests = type === "dns-outage" || type === "power-failure";
-      return needsRequests && behavior.requests.length === 0 ? [] : [{ name: type, type, title }];
+      return needsRequests && behavior.requests.length === 0 ? [] : [scenario];
     }
 
     const scenarios: Scenario[] = [];
@@ -91,5 +106,7 @@ export function selectScenarios(all: readonly Scenario[], wanted: readonly strin
       `--scenario ${missing} doesn't apply to this application, which has ${all.map(({ name }) => name).join(", ")}`,
     );
   }
-  return all.filter((each) => wanted.length === 0 || wanted.some((word) => matches(each, word)));
+  // A rollback follows an upgrade.
+  const needed = wanted.includes("rollback") ? [...wanted, "upgrade"] : wanted;
+  return all.filter((each) => needed.length === 0 || needed.some((word) => matches(each, word)));
 }

@@ -34,6 +34,7 @@ const resultToJson = (result: ScenarioResult) => ({
   remark: result.remark,
   requests: result.requests,
   failedRequests: result.failedRequests,
+  jobs: result.jobs,
   alone: result.wasAlone,
   durationMs: Math.round(result.durationMs),
   causes: result.causes.map(causeToJson),
@@ -54,6 +55,7 @@ export function toJson(report: Report): string {
       advice: getAdvice(finding),
       scenarios,
       hidden: wasHidden,
+      age: finding.age,
       trials: trials.map(({ hypothesis: { change, caveat }, outcome, problem, after }) => ({
         change,
         outcome,

@@ -91,6 +91,9 @@ export function buildHeadline({ verdict, findings, results, gaps }: Report): str
 
   const counts = [
     `${open.length > 0 ? formatCount(open.length, "finding") : "no finding"} in ${scenarios}`,
+    ...(open.some(({ age }) => age)
+      ? [`${open.filter(({ age }) => age === "new").length} new`]
+      : []),
     ...(proved > 0 ? [`${proved} with a proved patch`] : []),
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
     ...(unclear > 0 ? [`${formatCount(unclear, "scenario")} without a verdict`] : []),
@@ -132,6 +135,7 @@ export const summarizeResult = (result: ScenarioResult): string =>
       const where = workload && workload !== result.scenario.target ? ` (${workload})` : "";
       return `${name}${where}${accepted ? ", accepted" : ""}`;
     }),
+    ...(result.jobs ? [`${result.jobs.lost} of ${result.jobs.acknowledged} jobs lost`] : []),
     ...(result.isDown ? ["didn't recover"] : []),
     ...(result.remark ? [result.remark] : []),
   ].join("; ");
@@ -161,7 +165,10 @@ export function getAdvice(finding: Finding): string | undefined {
   return next.proves ? `${cause.advice} Or: ${untested}` : `${untested} Or: ${cause.advice}`;
 }
 
-function describeTrial({ hypothesis, outcome, after, problem }: Trial, { result }: Finding): Fact {
+function describeTrial(
+  { hypothesis, outcome, after, problem }: Trial,
+  { result, scenarios }: Finding,
+): Fact {
   if (outcome !== "helped" || !after) {
     return [
       outcome === "undecided" ? "Undecided" : "Tried in vain",
@@ -175,10 +182,18 @@ function describeTrial({ hypothesis, outcome, after, problem }: Trial, { result 
       `${formatFailures(result)} requests failed without the patch, and ${formatFailures(after)} with it`,
     isBlocked && "The operation now completes",
     result.failedRequests === 0 && !isBlocked && "The flaw is gone",
+    scenarios.includes("upgrade") &&
+      "The old version had the patch too, so this upgrade may not gain from it yet",
     hypothesis.caveat,
   ];
   return [hypothesis.caveat ? "Helped" : "Proved", `${sentences.filter(Boolean).join(". ")}.`];
 }
+
+const AGES = {
+  old: "The old version has this too.",
+  new: "This is new: the old version on its own doesn't show it.",
+  unknown: "Whether the old version has this too couldn't be tested.",
+};
 
 /** Returns the details that a report shows below a finding's cause. */
 export function listDetails(finding: Finding): Fact[] {
@@ -186,6 +201,7 @@ export function listDetails(finding: Finding): Fact[] {
   const others = scenarios.filter((name) => name !== result.scenario.name);
   const facts: Fact[] = [
     ["Hidden", wasHidden ? "It only appears once the patches above are applied." : ""],
+    ["Version", finding.age && !cause.accepted ? AGES[finding.age] : ""],
     ["Doubt", result.verdict === "inconclusive" ? `${result.remark}.` : ""],
     ["Also in", others.join(", ")],
     ["Accepted", cause.accepted ?? ""],

@@ -20,6 +20,7 @@ function pass(
 ) {
   const input = {
     workloads: [createWorkload("web")],
+    upgrade: undefined,
     upgradeHooks: [],
     skippedWorkloads: [],
     skippedRequests: [],
@@ -28,7 +29,7 @@ function pass(
     reached: ["web"],
     startupMs: 0,
     baseline: BASELINE,
-    webSockets: [],
+    consumers: [],
     idlePorts: [],
     ...fields,
   };
@@ -48,7 +49,7 @@ function pass(
     workload,
     reason: "known",
   }));
-  const gaps = listGaps({ ...input, behavior: input, results }, { accept });
+  const gaps = listGaps({ ...input, behavior: input, results, config: { accept } });
   const open = gaps.filter((gap) => !gap.accepted).map(({ workload }) => workload ?? "all");
   return [decideVerdict(markPartial(results, gaps), []), ...open].join(" ");
 }
@@ -69,19 +70,23 @@ test("a connection to a workload doesn't show that requests depend on it", () =>
   assert.equal(pass([], fields), "passed cache");
 });
 
-test("a login page, a WebSocket or an upgrade hook is no reason for a pass", () => {
+test("a login page, a ping or an upgrade hook is no reason for a pass", () => {
   assert.equal(
     pass([], { requests: [{ ...REQUEST, shallow: "a login page" }] }),
     "inconclusive web",
   );
-  assert.equal(
-    pass(["rollout"], { webSockets: [{ workload: "web", path: "/" }] }),
-    "inconclusive web",
-  );
+  const login = { ...REQUEST, shallow: "a login page" };
+  assert.equal(pass([], { requests: [login, { ...REQUEST, websocket: {} }] }), "inconclusive web");
   assert.equal(pass(["rollout"], { upgradeHooks: ["Job migrate"] }), "inconclusive all");
   assert.equal(pass([], { upgradeHooks: ["Job migrate"] }), "passed all");
 });
 
 test("the pods of an operator get no rollout, and the report says so", () => {
   assert.equal(pass([], { workloads: [createWorkload("web", { kind: "Cluster" })] }), "passed web");
+});
+
+test("a consumer is checked, unless it is one of several that may do the work", () => {
+  const workloads = ["web", "worker", "cron"].map((name) => createWorkload(name));
+  assert.equal(pass(["crash-worker"], { workloads, consumers: ["worker"] }), "passed cron");
+  assert.equal(pass([], { workloads, consumers: ["worker", "cron"] }), "passed worker cron");
 });

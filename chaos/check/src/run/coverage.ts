@@ -9,7 +9,8 @@ import {
   isStandIn,
   type Workload,
 } from "../model/application.ts";
-import type { Scenario } from "../model/scenario.ts";
+import { changesVersion, type Scenario } from "../model/scenario.ts";
+import type { Upgrade } from "../model/upgrade.ts";
 import type { ScenarioResult } from "./result.ts";
 
 /** Something that wasn't checked. */
@@ -27,6 +28,9 @@ export interface Gap {
 export interface CoverageInput {
   workloads: readonly Workload[];
   behavior: Behavior;
+  config: Pick<CheckConfig, "accept" | "processed">;
+  /** The upgrade that the check was given, if any. */
+  upgrade: Upgrade | undefined;
   /** The hooks that an upgrade runs. */
   upgradeHooks: readonly string[];
   /** The custom resources that would have run containers. */
@@ -43,7 +47,10 @@ const ofWorkload = (id: string, text: string): Gap => ({
 });
 
 function listShallowRequests({ workloads, behavior: { requests } }: CoverageInput): Gap[] {
-  const deep = requests.filter(({ shallow }) => !shallow);
+  // A ping shows nothing of the application.
+  const deep = requests.filter(
+    ({ shallow, websocket }) => !shallow && (!websocket || websocket.send),
+  );
   const covered = deep.flatMap(({ backend }) => findBackends(workloads, backend));
 
   const gaps: Gap[] = [];
@@ -51,7 +58,7 @@ function listShallowRequests({ workloads, behavior: { requests } }: CoverageInpu
     for (const workload of findBackends(workloads, request.backend)) {
       if (covered.includes(workload)) continue;
       covered.push(workload);
-      const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a header that logs it in.`;
+      const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a login.`;
       gaps.push({
         ...ofWorkload(workload.id, text),
         ...(deep.length === 0 && { weakens: () => true }),
@@ -61,8 +68,9 @@ function listShallowRequests({ workloads, behavior: { requests } }: CoverageInpu
   return gaps;
 }
 
-function listUnreached({ workloads, behavior, results }: CoverageInput): Gap[] {
-  const { reached, requests } = behavior;
+function listUnreached({ workloads, behavior, results, config }: CoverageInput): Gap[] {
+  const { reached, requests, consumers } = behavior;
+  const isAmbiguous = consumers.length > 1 && !config.processed?.consumers;
   const isEntry = (workload: Workload) =>
     requests.some(({ backend }) => findBackends([workload], backend).length > 0);
   const wasDispensable = ({ id }: Workload) =>
@@ -77,11 +85,14 @@ function listUnreached({ workloads, behavior, results }: CoverageInput): Gap[] {
   const gaps: Gap[] = [];
   for (const workload of workloads.filter((each) => !isStandIn(each))) {
     const { id, services } = workload;
-    if (!reached.includes(id)) {
+    if (consumers.includes(id)) {
+      const text = `${id}: nothing shows whether it does any of the work. Name the workloads that do in processed.consumers.`;
+      if (isAmbiguous) gaps.push(ofWorkload(id, text));
+    } else if (!reached.includes(id)) {
       const remedy =
         services.length > 0
-          ? "Give an HTTP request that needs it with --request, or write an experiment with a client for its protocol."
-          : "Only its start and its exit were watched. To find lost work, write an experiment with a workload.";
+          ? "Give a request that needs it with --request, or write an experiment with a client for its protocol."
+          : "Only its start and its exit were watched. To find lost work, add `processed` to a check file.";
       const gap = ofWorkload(id, `${id}: no request depended on it. ${remedy}`);
       gaps.push(requests.length > 0 ? gap : { ...gap, weakens: () => true });
     } else if (!isEntry(workload) && wasDispensable(workload)) {
@@ -92,7 +103,7 @@ function listUnreached({ workloads, behavior, results }: CoverageInput): Gap[] {
   return gaps;
 }
 
-function listRollouts({ workloads, upgradeHooks }: CoverageInput): Gap[] {
+function listRollouts({ workloads, upgrade, upgradeHooks }: CoverageInput): Gap[] {
   const gaps: Gap[] = [];
   for (const workload of workloads) {
     const { id, kind, object } = workload;
@@ -102,9 +113,10 @@ function listRollouts({ workloads, upgradeHooks }: CoverageInput): Gap[] {
     if (reason) gaps.push({ workload: id, text: `Rollouts of ${id}, because ${reason}.` });
   }
 
-  if (upgradeHooks.length > 0) {
+  for (const text of upgrade?.gaps ?? []) gaps.push({ text, weakens: changesVersion });
+  if (!upgrade && upgradeHooks.length > 0) {
     gaps.push({
-      text: `Upgrades: they run the ${upgradeHooks.join(" and the ")} next to the old version's pods, but the rollouts only restarted one version.`,
+      text: `Upgrades: they run the ${upgradeHooks.join(" and the ")} next to the old version's pods, but the rollouts only restarted one version. Give the old version with --from.`,
       weakens: ({ type }) => type === "rollout",
     });
   }
@@ -127,20 +139,11 @@ function listRollbacks({ workloads, results }: CoverageInput): Gap[] {
     }));
 }
 
-function listIdleTraffic({ behavior: { webSockets, idlePorts } }: CoverageInput): Gap[] {
-  return [
-    ...webSockets.map(({ workload, path }) =>
-      ofWorkload(
-        workload,
-        `The WebSockets that ${workload} accepts on ${path}: none was open during a scenario.`,
-      ),
-    ),
-    ...idlePorts.map(({ workload, port }) => ({
-      workload,
-      text: `The port ${port} of ${workload}: nothing connected to it. If it serves HTTP, give a request with --request.`,
-    })),
-  ];
-}
+const listIdlePorts = ({ behavior: { idlePorts } }: CoverageInput): Gap[] =>
+  idlePorts.map(({ workload, port }) => ({
+    workload,
+    text: `The port ${port} of ${workload}: nothing connected to it. If it serves HTTP or gRPC, give a request with --request.`,
+  }));
 
 function listSkipped({
   skippedWorkloads,
@@ -161,11 +164,12 @@ function listSkipped({
   ].map((text) => ({ text }));
 }
 
-export function listGaps(input: CoverageInput, { accept }: Pick<CheckConfig, "accept">): Gap[] {
+export function listGaps(input: CoverageInput): Gap[] {
+  const { accept } = input.config;
   const gaps = [
     listShallowRequests,
     listUnreached,
-    listIdleTraffic,
+    listIdlePorts,
     listRollouts,
     listRollbacks,
     listSkipped,

@@ -2,7 +2,13 @@ import { type Clock, errorMessage } from "@flotilla/base";
 import type { Copy } from "../copies/copies.ts";
 import { type CopyPool, MAIN_LANE } from "../copies/pool.ts";
 import { type Scenario, touchesNodes } from "../model/scenario.ts";
-import { describeCause, listFindingIds, listFlaws, type ScenarioResult } from "./result.ts";
+import {
+  describeCause,
+  listFindingIds,
+  listFlaws,
+  reportNoRun,
+  type ScenarioResult,
+} from "./result.ts";
 
 export interface LanesDeps {
   clock: Clock;
@@ -131,18 +137,10 @@ export class Lanes {
       if (isIntact) this.pool.keep(lane);
       return result;
     };
-    const skip = (error: unknown) => {
-      const remark = `the application didn't start: ${errorMessage(error)}`;
-      return {
-        scenario,
-        verdict: "inconclusive" as const,
-        remark,
-        hasFailedToStart: true,
-        requests: 0,
-        failedRequests: 0,
-        causes: [],
-      };
-    };
+    const skip = (error: unknown) => ({
+      ...reportNoRun(scenario, `the application didn't start: ${errorMessage(error)}`),
+      hasFailedToStart: true,
+    });
 
     const found = await this.pool.acquire(lane).then(runOnCopy, skip);
     signal.throwIfAborted();

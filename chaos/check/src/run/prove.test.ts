@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Deployment } from "@flotilla/api";
+import { applyPatches } from "../copies/relocate.ts";
 import type { Hypothesis } from "../diagnoses/diagnosis.ts";
 import type { Cause, CauseName } from "../diagnoses/index.ts";
 import { patchWorkload } from "../diagnoses/patches.ts";
@@ -45,7 +46,10 @@ async function prove(causes: Cause[], rerun: (replicas: number | undefined) => S
   const findings = listFindings([result(...causes)]);
   await testHypotheses(findings, [scenario], [web.object], {
     onRound() {},
-    rerun: async ([object]) => [rerun((object as Deployment).spec.replicas)],
+    async rerun(patches) {
+      const [object] = applyPatches([web.object], patches);
+      return [rerun((object as Deployment).spec.replicas)];
+    },
   });
   return findings.map((each) => [formatTitle(each), getAdvice(each), listPatchFiles(each).length]);
 }

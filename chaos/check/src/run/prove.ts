@@ -1,9 +1,10 @@
 // Tests the hypotheses of findings, by repeating scenarios with their patches.
 import type { KubeObject } from "@flotilla/api";
-import { applyPatch, canApply } from "../copies/relocate.ts";
-import type { Hypothesis } from "../diagnoses/diagnosis.ts";
+import { applyPatches, canApply } from "../copies/relocate.ts";
+import type { Hypothesis, Patch } from "../diagnoses/diagnosis.ts";
 import type { Cause } from "../diagnoses/index.ts";
 import type { Scenario } from "../model/scenario.ts";
+import { selectScenarios } from "../plan/scenarios.ts";
 import {
   type Finding,
   findHelpfulTrial,
@@ -25,11 +26,8 @@ const MAX_ROUNDS = 6;
 const MAX_REMAINDER = 0.1;
 
 export interface ProveDeps {
-  /** Runs scenarios on new copies of these objects. */
-  rerun: (
-    objects: readonly KubeObject[],
-    scenarios: readonly Scenario[],
-  ) => Promise<ScenarioResult[]>;
+  /** Runs scenarios on new copies with these patches. */
+  rerun: (patches: readonly Patch[], scenarios: readonly Scenario[]) => Promise<ScenarioResult[]>;
   onRound: (attempts: readonly Attempt[]) => void;
 }
 
@@ -176,8 +174,8 @@ function absorbSymptoms(
   }
 }
 
-const applyAll = (objects: readonly KubeObject[], attempts: readonly Attempt[]) =>
-  attempts.flatMap(({ hypothesis }) => hypothesis.patches).reduce(applyPatch, objects);
+const listPatches = (attempts: readonly Attempt[]): Patch[] =>
+  attempts.flatMap(({ hypothesis }) => hypothesis.patches);
 
 /**
  * Tries the hypotheses of each finding in order, until one helps. Patches that have helped stay in
@@ -189,11 +187,11 @@ export async function testHypotheses(
   original: readonly KubeObject[],
   { rerun, onRound }: ProveDeps,
 ): Promise<void> {
-  let objects = original;
+  const kept: Patch[] = [];
   const seen = new Set(findings.map(({ id }) => id));
 
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const attempts = chooseAttempts(findings, objects);
+    const attempts = chooseAttempts(findings, applyPatches(original, kept));
     if (attempts.length === 0) return;
 
     onRound(attempts);
@@ -202,13 +200,18 @@ export async function testHypotheses(
       (each) => isOpen(each) && workloads.includes(each.cause.workload),
     );
     const results = await rerun(
-      applyAll(objects, attempts),
-      scenarios.filter((scenario) => related.some((finding) => isAffected(finding, scenario))),
+      [...kept, ...listPatches(attempts)],
+      selectScenarios(
+        scenarios,
+        scenarios
+          .filter((scenario) => related.some((finding) => isAffected(finding, scenario)))
+          .map(({ name }) => name),
+      ),
     );
     for (const attempt of attempts) attempt.finding.trials.push(judge(attempt, findings, results));
 
     const helpful = attempts.filter(({ finding }) => findHelpfulTrial(finding));
-    objects = applyAll(objects, helpful);
+    kept.push(...listPatches(helpful));
 
     // If a patch hasn't helped, the results are about manifests that the user will never run.
     if (helpful.length < attempts.length) continue;

@@ -19,6 +19,8 @@ export interface ScenarioResult {
   requests: number;
   failedRequests: number;
   causes: JudgedCause[];
+  /** The numbers of jobs, if the check file has `processed`. */
+  jobs?: { acknowledged: number; lost: number; duplicated: number };
   /** Whether the application still didn't work when the time for its recovery was over. */
   isDown?: boolean;
   /** Whether the scenario couldn't run, because its copy of the application didn't work. */
@@ -48,6 +50,11 @@ export interface Finding {
   scenarios: string[];
   /** Whether the flaw only appeared with the patches for other findings. */
   wasHidden: boolean;
+  /**
+   * Whether the old version has the flaw too ("old"), doesn't have it ("new"), or couldn't show that.
+   * Undefined without an old version.
+   */
+  age?: "old" | "new" | "unknown";
   /** The hypotheses that have been tried, in order. Only the last can have helped. */
   trials: Trial[];
   /** Other findings that this one's patch has removed too. */
@@ -70,6 +77,19 @@ export interface Trial {
  * - suspected: the cause only fits the times of the failures.
  */
 export type Certainty = "proved" | "observed" | "suspected";
+
+/** Returns the result of a scenario that couldn't run. */
+export const reportNoRun = (
+  scenario: Scenario,
+  remark: string,
+): Omit<ScenarioResult, "wasAlone" | "durationMs"> => ({
+  scenario,
+  verdict: "inconclusive",
+  remark,
+  requests: 0,
+  failedRequests: 0,
+  causes: [],
+});
 
 export const findHelpfulTrial = ({ trials }: Finding): Trial | undefined =>
   trials.find(({ outcome }) => outcome === "helped");

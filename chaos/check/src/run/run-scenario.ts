@@ -1,11 +1,11 @@
 import type { Pod } from "@flotilla/api";
 import type { Experiment } from "@flotilla/chaos-experiment";
 import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
-import type { Outcome, RequestDeps, Run } from "@flotilla/chaos-runner";
+import type { ApplyManifests, Outcome, RequestDeps, Run } from "@flotilla/chaos-runner";
 import { countedSamples, isFailure } from "@flotilla/chaos-runner";
 import { loadText } from "@flotilla/process";
 import type { Copy } from "../copies/copies.ts";
-import type { Evidence } from "../diagnoses/diagnosis.ts";
+import type { Evidence, ObservedRelease } from "../diagnoses/diagnosis.ts";
 import { isTimeout } from "../diagnoses/evidence.ts";
 import { type Cause, diagnose } from "../diagnoses/index.ts";
 import type { CheckConfig } from "../input/config.ts";
@@ -15,13 +15,16 @@ import {
   findOwner,
   isPlacedAs,
   placeNamespace,
+  type Workload,
 } from "../model/application.ts";
+import type { Job } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
 import { quoteOutputs } from "../observe/exit-logs.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { writeScenario } from "../plan/experiment.ts";
 import { listPodRows } from "./pod-rows.ts";
-import { isVague, judgeCauses, listFlaws, type ScenarioResult } from "./result.ts";
+import { isVague, judgeCauses, listFlaws, reportNoRun, type ScenarioResult } from "./result.ts";
+import type { WorkTracker } from "./work.ts";
 
 const CREDENTIAL_HEADER = /auth|cookie|token|key|secret|password/i;
 
@@ -30,10 +33,27 @@ export interface ScenarioDeps {
   behavior: Behavior;
   recorder: Recorder;
   readLog: RequestDeps["readLog"];
+  /** Asks about acknowledged jobs, if the check file has `processed`. */
+  work: WorkTracker | undefined;
   /** The names of the running workers. */
   workers: readonly string[];
-  /** Runs the experiment once. `text` is the experiment's file, as its report shows it. */
-  runExperiment: (experiment: Experiment, text: string) => Promise<Outcome>;
+  /** Runs an experiment once. */
+  runExperiment: (input: ExperimentRun) => Promise<Outcome>;
+}
+
+export interface ExperimentRun {
+  experiment: Experiment;
+  /** The experiment's file, as its report shows it. */
+  text: string;
+  applyManifests: ApplyManifests | undefined;
+  onAcknowledged: RequestDeps["onAcknowledged"];
+}
+
+/** The change of the version that the scenario `upgrade` or `rollback` consists of. */
+export interface VersionChange {
+  apply: ApplyManifests;
+  /** Reads what has happened, and the workloads of both versions. */
+  observe: () => Promise<{ release: ObservedRelease; workloads: Workload[] }>;
 }
 
 /**
@@ -78,7 +98,7 @@ function collectEvidence(
   run: Run,
   lostNode: string | undefined,
   { behavior, config, recorder }: ScenarioDeps,
-): Omit<Evidence, "requests" | "failures"> {
+): Omit<Evidence, "requests" | "failures" | "release" | "work"> {
   const { steadyMs, injectedMs: startMs, endMs, faultsEndedMs = endMs } = run.observations;
   const namespaces = [...placement.namespaces.values()];
   const pods = recorder
@@ -90,6 +110,7 @@ function collectEvidence(
     load: behavior.requests,
     calls: behavior.calls,
     reached: behavior.reached,
+    consumers: behavior.consumers,
     baseline: behavior.baseline,
     workloads: workloads.map((workload) => ({
       ...workload,
@@ -113,17 +134,33 @@ function collectEvidence(
   };
 }
 
+function redactHeaders(headers: Record<string, string> = {}): Record<string, string> {
+  const entries = Object.entries(headers).map(([name, value]) => [
+    name,
+    CREDENTIAL_HEADER.test(name) ? "REDACTED" : value,
+  ]);
+  return Object.fromEntries(entries);
+}
+
 /**
- * Redacts the request headers that may hold credentials, because reports are often published, for
+ * Redacts the parts of requests that may hold credentials, because reports are often published, for
  * example in a pull request.
  */
 function redact(behavior: Behavior): Behavior {
   const requests = behavior.requests.map((request) => {
-    const headers = Object.entries(request.headers ?? {}).map(([name, value]) => [
-      name,
-      CREDENTIAL_HEADER.test(name) ? "REDACTED" : value,
-    ]);
-    return { ...request, headers: Object.fromEntries(headers) };
+    const { login, websocket, grpc } = request;
+    return {
+      ...request,
+      headers: redactHeaders(request.headers),
+      websocket: websocket && { send: websocket.send && "REDACTED" },
+      grpc: grpc && { message: grpc.message && "REDACTED" },
+      login: login && {
+        ...login,
+        path: login.path.replace(/\?.*/, "?REDACTED"),
+        headers: redactHeaders(login.headers),
+        body: login.body && "REDACTED",
+      },
+    };
   });
   return { ...behavior, requests };
 }
@@ -154,16 +191,16 @@ export async function runScenario(
   scenario: Scenario,
   copy: Copy,
   deps: ScenarioDeps,
+  change?: VersionChange,
 ): Promise<Omit<ScenarioResult, "wasAlone" | "durationMs">> {
   const { behavior, config, recorder, workers } = deps;
-  const emptyResult = { scenario, requests: 0, failedRequests: 0, causes: [] };
 
   const isPowerFailure = scenario.type === "power-failure";
   const pods = recorder.view.pods.lister.list();
   const lostNode = isPowerFailure ? chooseLostNode(copy, behavior, workers, pods) : undefined;
   if (isPowerFailure && !lostNode) {
     const remark = "its pods only run on control plane nodes, or next to the Ingress proxy";
-    return { ...emptyResult, verdict: "inconclusive", remark };
+    return reportNoRun(scenario, remark);
   }
 
   const input = { scenario, workloads: copy.workloads, behavior, config, lostNode };
@@ -175,24 +212,37 @@ export async function runScenario(
     behavior: redact(behavior),
     placement: AS_WRITTEN,
   });
-  const outcome = await deps.runExperiment(readExperiment(text, scenario.name), reportedText);
-  const runFields = { experiment: reportedText, outcome };
+  const jobs: Job[] = [];
+  const outcome = await deps.runExperiment({
+    experiment: readExperiment(text, scenario.name),
+    text: reportedText,
+    applyManifests: change?.apply,
+    onAcknowledged: (id) => jobs.push(id),
+  });
+  // A change of the version can't be repeated without the manifests, which may have Secrets.
+  const runFields = { outcome, ...(!change && { experiment: reportedText }) };
   const [run] = outcome.runs;
   if (!run || run.aborted) {
-    return {
-      ...emptyResult,
-      ...runFields,
-      verdict: "inconclusive",
-      remark: outcome.reasons.join("; "),
-    };
+    return { ...reportNoRun(scenario, outcome.reasons.join("; ")), ...runFields };
   }
 
   const samples = run.observations.series
     .filter(({ kind }) => kind === "http")
     .flatMap((series) => countedSamples(series, run.observations));
   const failures = samples.filter(isFailure);
+  const { release, workloads = copy.workloads } = (await change?.observe()) ?? {};
+  // An application that stays down has a finding anyway, and can't be asked.
+  const work = run.hasRecovered ? await deps.work?.follow(jobs, { ...copy, workloads }) : undefined;
   const evidence = {
-    ...collectEvidence(scenario, copy, run, lostNode, deps),
+    work,
+    ...collectEvidence(scenario, { ...copy, workloads }, run, lostNode, deps),
+    release: release && {
+      ...release,
+      rejections: release.rejections.map((each) => ({
+        ...each,
+        message: run.redact(each.message),
+      })),
+    },
     requests: samples.length,
     failures,
   };
@@ -200,11 +250,18 @@ export async function runScenario(
   await quoteOutputs(observedPods, evidence.startMs, { ...deps, redact: run.redact });
   const causes = judgeCauses(diagnose(evidence), config);
   const result = {
-    ...emptyResult,
+    scenario,
     ...runFields,
     requests: samples.length,
     failedRequests: failures.length,
     causes,
+    ...(work && {
+      jobs: {
+        acknowledged: work.acknowledged,
+        lost: work.lost.length,
+        duplicated: work.duplicated.length,
+      },
+    }),
     isDown: !run.hasRecovered && evidence.blocked.length === 0,
     pods: listPodRows(evidence),
   };
@@ -225,7 +282,7 @@ export async function runScenario(
       : { ...result, verdict: "failed" };
   }
 
-  const doubt = findDoubt(scenario, run, causes);
+  const doubt = work?.problem ?? findDoubt(scenario, run, causes);
   if (doubt) return { ...result, verdict: "inconclusive", remark: doubt };
 
   // Only a DNS outage gets here without an effect. `findDoubt` reports all other such faults.

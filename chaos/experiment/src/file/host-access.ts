@@ -95,8 +95,9 @@ export async function findHostAccess(
 
   for (const field of ["steadyState", "load"] as const) {
     for (const [i, { http }] of spec[field].entries()) {
-      if (http && !SAFE_METHODS.includes(http.method ?? "GET") && mayLeaveCluster(http)) {
-        add(`${field}[${i}]`, `sends ${http.method} requests from the host`, http);
+      const kind = http && findUnsafeRequests(http);
+      if (kind && mayLeaveCluster(http)) {
+        add(`${field}[${i}]`, `sends ${kind} requests from the host`, http);
       }
     }
   }
@@ -129,6 +130,13 @@ export async function findHostAccess(
     }
   }
   return found;
+}
+
+/** Names the requests of a target that may change something, such as "POST", if it has any. */
+function findUnsafeRequests({ method = "GET", login, grpc, websocket }: HttpTarget) {
+  if (grpc) return "gRPC";
+  if (websocket) return "WebSocket";
+  return [method, login?.method ?? "GET"].find((each) => !SAFE_METHODS.includes(each));
 }
 
 /**

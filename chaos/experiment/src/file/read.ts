@@ -5,12 +5,14 @@ import { validateWorkflow } from "../flow/validate.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { roleReferences } from "../kinds/roles.ts";
 import { validateExplore } from "./explore-schema.ts";
+import { listConflicts } from "./fields.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import {
   type Experiment,
   type ExperimentWithoutFaults,
+  type HttpTarget,
   LATENCY_METRICS,
   type Load,
   type Probe,
@@ -140,6 +142,12 @@ function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldError
   }
 }
 
+function validateHttp(http: HttpTarget, path: string, errors: FieldErrors): void {
+  requireOne(http, ["url", "service"], path, errors);
+  if (http.url && http.tls !== undefined) errors.forbidden(`${path}.tls`, "the URL has the scheme");
+  for (const [field, reason] of listConflicts(http)) errors.forbidden(`${path}.${field}`, reason);
+}
+
 function validateRequests(
   list: readonly (Probe | Load)[],
   fields: readonly string[],
@@ -151,7 +159,7 @@ function validateRequests(
     if (list.findIndex(({ name }) => name === request.name) < i) {
       errors.duplicate(`${path}[${i}].name`, request.name);
     }
-    if (request.http) requireOne(request.http, ["url", "service"], `${path}[${i}].http`, errors);
+    if (request.http) validateHttp(request.http, `${path}[${i}].http`, errors);
     if ("prometheus" in request && request.prometheus) {
       requireOne(request.prometheus, ["url", "service"], `${path}[${i}].prometheus`, errors);
     }

@@ -5,7 +5,7 @@ import * as z from "zod";
 import { EXPERIMENT_WORKFLOW } from "../flow/schema.ts";
 import type { Workflow } from "../flow/types.ts";
 import { EXPLORE } from "./explore-schema.ts";
-import { duration, HTTP_REQUEST, someTexts } from "./fields.ts";
+import { duration, HTTP_REQUEST, SESSION, someTexts } from "./fields.ts";
 import { ROLE } from "./roles.ts";
 import { CHECK, WORKLOAD } from "./workload-schema.ts";
 
@@ -29,7 +29,20 @@ const service = z
 const http = {
   url: text.optional().describe("The URL to request. Set either this or `service`."),
   service,
+  tls: z
+    .boolean()
+    .optional()
+    .describe("Connects with TLS, and accepts any certificate. Only applies to `service`."),
   ...HTTP_REQUEST,
+  ...SESSION,
+  grpc: z
+    .strictObject({
+      message: z.base64().default("").describe("The serialized request message, in Base64."),
+    })
+    .optional()
+    .describe(
+      "Calls a unary gRPC method instead, whose name is the path: `/package.Service/Method`. It must return OK.",
+    ),
   status: z.int().default(200).describe("The expected status code."),
 };
 /** A fully qualified resource, as in `kubectl get deployments.v1.apps`. */

@@ -12,6 +12,8 @@ const DISTINCTIVE_LENGTH = 8;
 const MAX_LENGTH = 4096;
 const SECRET_NAME = /pass(word|wd|phrase)?$|secret|token|api[-_]?key|authorization|cookie/i;
 
+const LOGIN_FIELD = /(\w{1,64})"?\s?[=:]\s?"?([^"&\s,}]+)/g;
+
 interface Rule {
   text: string;
   replacement: string;
@@ -61,7 +63,12 @@ export class Redactor {
    * variables with telling names, and in URLs.
    */
   addSecretsFrom(value: unknown, name = ""): void {
+    const isLoginText = name === "body" || name === "path";
     if (typeof value === "string") {
+      // The body or the query of a login has the fields of a form or of JSON.
+      for (const [, key = "", field = ""] of isLoginText ? value.matchAll(LOGIN_FIELD) : []) {
+        if (SECRET_NAME.test(key)) this.addSecret(field);
+      }
       const literal = SECRET_NAME.test(name)
         ? value.replace(/^(Bearer|Basic) /, "")
         : /:\/\/[^\s/:@]*:([^\s/@]+)@/.exec(value)?.[1];

@@ -14,6 +14,12 @@ export interface OperationDeps {
   signal: AbortSignal;
 }
 
+/**
+ * Performs a rollout of `manifests` in place of the runner, which then reads no files.
+ * @throws BlockedError
+ */
+export type ApplyManifests = (deps: OperationDeps) => Promise<void>;
+
 /** Thrown when an operation can't complete because of the application. */
 export class BlockedError extends Error {
   override name = "BlockedError";

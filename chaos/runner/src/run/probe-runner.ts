@@ -10,7 +10,7 @@ import { HOLD_MS } from "../measure/checks.ts";
 import { isFailure, type Sample, type Series, seriesLabel } from "../measure/samples.ts";
 import type { HistoryResult, Problem } from "../measure/verdict.ts";
 import type { Attempt, RequestDeps } from "../watch/attempt.ts";
-import { createHttpClient } from "../watch/http.ts";
+import { createHttpClient } from "../watch/client.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { runOpenLoop } from "../watch/open-loop.ts";
 import { type ProbeCaches, probeAttempt } from "../watch/probes.ts";

@@ -38,6 +38,7 @@ import {
   type Problem,
   type RunResult,
 } from "../measure/verdict.ts";
+import type { ApplyManifests } from "../operations/wait.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import { AlertWatch } from "../watch/alerts.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
@@ -64,6 +65,7 @@ export interface RunDeps {
   control: Control;
   requests: RequestDeps;
   workloadHost: ClientWorkloadHost;
+  applyManifests?: ApplyManifests | undefined;
   /** The roles whose command may run in privileged pods, as `requireConsent` returns them. */
   privilegedRoles?: readonly string[];
   /** Measures the host's CPU load. */
@@ -443,6 +445,7 @@ class ExperimentRun {
       control: deps.control,
       requests: deps.requests,
       readFile: deps.workloadHost.readFile,
+      applyManifests: deps.applyManifests,
       owner: this.owner,
       progress: this.progress,
       report: this.report,

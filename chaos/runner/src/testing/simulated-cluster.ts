@@ -251,6 +251,7 @@ export class SimulatedCluster {
       openTunnel: unused,
       readLog: async () => this.task!.log,
       streamLog: async (request) => toChunks(this.log(request)),
+      createId: () => "1",
       env: {},
     };
   }

@@ -42,6 +42,16 @@ export interface RequestDeps {
   ) => Promise<string>;
   /** Reads the log of a container with timestamps, until it ends or `signal` aborts. */
   streamLog: (request: LogRequest, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
+  /** Returns a new value for `{{id}}` in a request. */
+  createId: () => string;
+  /** Called when a request with such an ID has succeeded. */
+  onAcknowledged?: ((id: string) => void) | undefined;
   /** Environment of commands. */
   env: Record<string, string>;
+}
+
+/** Makes the attempts of one load or probe, on connections that it keeps until it is closed. */
+export interface Client {
+  attempt: Attempt;
+  close: () => void;
 }

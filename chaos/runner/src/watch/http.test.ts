@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { type TestContext, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { RequestDeps } from "./attempt.ts";
-import { createHttpClient } from "./http.ts";
+import { createHttpClient } from "./client.ts";
 import { createHttpConnection } from "./http-connection.ts";
 
 async function connect(t: TestContext, keptAlive: number, listener: RequestListener) {

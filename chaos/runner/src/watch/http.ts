@@ -2,8 +2,8 @@ import { ignoreNotFound, type Service, Services } from "@flotilla/api";
 import { assert } from "@flotilla/base";
 import type { HttpTarget, ServicePort } from "@flotilla/chaos-experiment";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
-import type { Attempt, RequestDeps } from "./attempt.ts";
-import { CheckError } from "./output.ts";
+import type { RequestDeps } from "./attempt.ts";
+import type { Destination } from "./http-connection.ts";
 
 /** The maximum size of a kept response body. The rest is read and dropped. */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
@@ -25,13 +25,6 @@ export interface HttpCall {
   body?: string;
   /** How much of the response to keep. */
   maxBodyBytes?: number;
-}
-
-/** The destination of HTTP requests. */
-export interface Destination {
-  url: URL;
-  /** A Unix socket that forwards to the destination, if the host can't reach it directly. */
-  socketPath?: string;
 }
 
 /**
@@ -86,7 +79,7 @@ async function resolveServicePort(
  * @throws Error if there is no such Service
  */
 export async function targetUrl(
-  { url, service: serviceRef }: { url?: string; service?: ServicePort },
+  { url, service: serviceRef, tls }: { url?: string; service?: ServicePort; tls?: boolean },
   deps: RequestDeps,
 ): Promise<Destination> {
   if (url) return reachableUrl(url, deps);
@@ -94,8 +87,8 @@ export async function targetUrl(
   const { namespace, name, port, path } = serviceRef;
   const service = await deps.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
-  const origin = `http://${name}.${namespace}:${port ?? first}`;
-  return resolveServicePort(service, new URL(path, origin), deps);
+  const origin = `${tls ? "https" : "http"}://${name}.${namespace}:${port ?? first}`;
+  return { ...(await resolveServicePort(service, new URL(path, origin), deps)), isUnverified: tls };
 }
 
 /**
@@ -111,12 +104,16 @@ export async function prepareCall(
   return { destination, method, headers, body, maxBodyBytes: MAX_ERROR_BODY_BYTES };
 }
 
-interface HttpResult {
+export interface HttpResult {
   status: number;
   text: string;
   /** Where a redirect leads. */
   location?: string;
+  /** The values of its Set-Cookie headers. */
+  cookies: string[];
 }
+
+export type Send = (call: HttpCall, signal: AbortSignal) => Promise<HttpResult>;
 
 async function send(
   connection: HttpTransport,
@@ -141,9 +138,14 @@ async function send(
     if (bytes < (call.maxBodyBytes ?? MAX_BODY_BYTES)) chunks.push(chunk);
     bytes += chunk.length;
   }
-  const { location } = response.headers;
+  const { location, "set-cookie": cookies = [] } = response.headers;
   const text = Buffer.concat(chunks).toString("utf8");
-  return { status: response.status, text, ...(typeof location === "string" && { location }) };
+  return {
+    status: response.status,
+    text,
+    cookies: [cookies].flat(),
+    ...(typeof location === "string" && { location }),
+  };
 }
 
 /** Returns a function that sends a request on a new connection, as the kubelet's probes do. */
@@ -151,34 +153,29 @@ export function httpCaller(
   call: HttpCall,
   { connectHttp }: RequestDeps,
 ): (signal: AbortSignal) => Promise<HttpResult> {
-  const { url, socketPath } = call.destination;
   return (signal) => {
-    const connection = connectHttp(url.origin, socketPath);
+    const connection = connectHttp(call.destination);
     return send(connection, call, signal).finally(() => connection.close());
   };
 }
 
 /**
- * Creates a client that sends requests to a target. They use its idle connections in turn, and
- * open another one if all are busy.
- *
+ * Returns a function that sends requests on idle connections in turn, and opens another one if all
+ * are busy.
  * @param keptAlive how many idle connections it keeps. With 0, every request has a new connection
- * @throws Error if there is no such Service
  */
-export async function createHttpClient(
-  target: HttpTarget,
+export function createPool(
+  destination: Destination,
   keptAlive: number,
-  deps: RequestDeps,
-): Promise<{ attempt: Attempt; close: () => void }> {
-  const call = await prepareCall(target, deps);
-  const { destination } = call;
-  const connect = () => deps.connectHttp(destination.url.origin, destination.socketPath);
+  { connectHttp }: RequestDeps,
+): { send: Send; close: () => void } {
+  const connect = () => connectHttp(destination);
   const idle = Array.from({ length: keptAlive }, connect);
 
   return {
-    async attempt(signal) {
+    async send(call, signal) {
       const connection = idle.shift() ?? connect();
-      const { status, text } = await send(connection, call, signal).catch((error) => {
+      const result = await send(connection, call, signal).catch((error) => {
         connection.close();
         if (idle.length < keptAlive) idle.push(connect());
         throw error;
@@ -189,8 +186,7 @@ export async function createHttpClient(
       } else {
         connection.close();
       }
-
-      if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);
+      return result;
     },
     close() {
       for (const connection of idle.splice(0)) connection.close();

@@ -5,6 +5,11 @@ import { afterLast } from "@flotilla/base";
 export const MAX_OUTPUT_LENGTH = 4096;
 const MAX_LINE_LENGTH = 300;
 
+/** Begins the error of a request whose session the server no longer knew. */
+export const LOGGED_OUT = "logged out";
+/** Begins the error for a WebSocket that has ended badly. */
+export const WEBSOCKET_CUT = "a WebSocket ended";
+
 /** Thrown when a check has failed, and has printed something that may explain why. */
 export class CheckError extends Error {
   override name = "CheckError";

@@ -1,6 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { EndReason, FaultContext, Injection } from "@flotilla/chaos-experiment";
 import type { Problem } from "../../measure/verdict.ts";
+import type { ApplyManifests } from "../../operations/wait.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
 import type { InjectionCallbacks } from "../../watch/recovery-observer.ts";
 import type { Control } from "../control.ts";
@@ -12,6 +13,7 @@ export interface StepDeps {
   requests: RequestDeps;
   /** Reads a file by its path relative to the experiment file. */
   readFile: (path: string) => Buffer;
+  applyManifests?: ApplyManifests | undefined;
   /**
    * Takes a snapshot of the cluster, from which faults select their targets. It first waits until
    * these roles are resolved.

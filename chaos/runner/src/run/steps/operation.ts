@@ -134,6 +134,10 @@ function planChange(ref: WorkloadRef, { action, images, container }: Operation, 
  * status`.
  */
 async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
+  const { applyManifests } = deps;
+  const what = files.join(", ");
+  if (applyManifests) return { id: "manifests", what, run: () => applyManifests(deps) };
+
   const kinds = await deps.requests.discoverKinds();
   const objects = files.flatMap((source) =>
     parseObjects({ source, text: deps.readFile(source).toString() }).map((object) => {
@@ -161,7 +165,6 @@ async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
     for (const ref of changed) await waitForRollout(ref, deps);
   }
 
-  const what = files.join(", ");
   return { id: "manifests", what, isEmpty: objects.length === 0, run };
 }
 
