@@ -11,7 +11,7 @@ import { EXIT_POLICIES, runAndExit } from "../run-and-exit.ts";
 /** Adds `flotilla check`. */
 export function checkCommand(program: Command, context: Context): void {
   temporaryClusterOptions(common(program.command("check [path]")))
-    .summary("Find out whether an application survives rollouts, drains and failures")
+    .summary("Find out whether an application survives upgrades, rollouts, drains and failures")
     .description(
       "Creates a temporary cluster that reaches nothing outside, and deploys a copy of an application there: from a manifest, a directory of them, a kustomization or a Helm chart, or from a namespace of your cluster, which is only read. It adapts production's manifests, runs ordinary operations and failures under load, tests the patches that could explain the failed requests, and says what it didn't check. The exit code is 0 for passed, 1 for failed, 2 for inconclusive, 3 for aborted, and 4 for passed in part.",
     )

@@ -73,7 +73,7 @@ async function provideDependencies(
   const isLinked = [oldChart, join(oldChart, "charts")].some((path) =>
     lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink(),
   );
-  const hasRemote = /^\s*-?\s*repository:\s*["']?\w/m.test(manifest);
+  const hasRemote = /\brepository:\s*["']?[\w@]/.test(manifest);
   if (!hasRemote || isLinked || listArchives(oldChart).length > 0) return;
 
   // The archive of a local chart has the new version's templates, whatever its version says.
