@@ -25,7 +25,9 @@ import {
 import { isGraceful, type Scenario } from "../model/scenario.ts";
 
 const MIN_RECOVERY_MS = 30_000;
-const OUTAGE_MS = 8000;
+const DNS_OUTAGE_MS = 8000;
+/** Requests that begin this long after a dependency has become slow can still reach their timeout. */
+const HANG_WINDOW_MS = 3000;
 /** A pod that moves to another node is rarely back sooner. Many clients give up after ten retries. */
 const MIN_DOWN_MS = 15_000;
 /** An outage lasts until liveness probes would react to it, but no longer than this. */
@@ -112,8 +114,9 @@ interface Step {
   /** How long a fault lasts, or how long an operation may take. */
   durationMs: number;
   hasDeadline: boolean;
-  /** An instantaneous fault that follows. */
+  /** A fault that follows, and how long it lasts unless it is instantaneous. */
   next?: FaultTemplate;
+  nextMs?: number;
 }
 
 function buildStep(input: ExperimentInput): Step {
@@ -184,7 +187,12 @@ function buildStep(input: ExperimentInput): Step {
     }
 
     case "dependency-slow": {
+      // A frozen server accepts connections, so only a timeout for the response helps. Behind a slow
+      // network it doesn't, which needs a timeout for connecting. Many clients have only one of them.
       const timeoutMs = durationToMs(config.limits.timeout);
+      const phaseMs = timeoutMs + HANG_WINDOW_MS;
+      const freeze = buildTemplate("pause", "pods", { mode: "all", selector });
+
       const callers = { mode: "all", selector: { namespaces } };
       const delay = { latency: toSeconds(2 * timeoutMs) };
       const template = buildTemplate("delay", "pods", {
@@ -193,11 +201,11 @@ function buildStep(input: ExperimentInput): Step {
         target: callers,
         delay,
       });
-      return lasting(template, timeoutMs + OUTAGE_MS / 2);
+      return { ...lasting(freeze, phaseMs), next: template, nextMs: phaseMs };
     }
 
     case "dns-outage":
-      return lasting(buildTemplate("dns", "pods", { mode: "all", selector }), OUTAGE_MS);
+      return lasting(buildTemplate("dns", "pods", { mode: "all", selector }), DNS_OUTAGE_MS);
 
     case "cold-start":
       return once(deletePods);
@@ -221,7 +229,7 @@ function selectReady(workload: Workload) {
 /** Returns the text of the experiment's file. */
 export function writeScenario(input: ExperimentInput): string {
   const { scenario, workloads, behavior, config, placement } = input;
-  const { template, durationMs, hasDeadline, next } = buildStep(input);
+  const { template, durationMs, hasDeadline, next, nextMs = 0 } = buildStep(input);
   const { timeout, failedRequests } = config.limits;
   const recoveryMs = getRecoveryMs(config, behavior);
 
@@ -241,10 +249,14 @@ export function writeScenario(input: ExperimentInput): string {
     proxyMode: "nftables",
     steadyState,
     load,
-    faults: workflow(hasDeadline ? toSeconds(durationMs) : "", template, next),
+    faults: workflow(
+      hasDeadline ? toSeconds(durationMs) : "",
+      template,
+      next && { ...next, ...(nextMs > 0 && { deadline: toSeconds(nextMs) }) },
+    ),
     recoveryTimeout: toSeconds(recoveryMs),
     expect: {
-      recovery: toSeconds(durationMs + recoveryMs),
+      recovery: toSeconds(durationMs + nextMs + recoveryMs),
       ...(isGraceful(scenario) && { failedRequests }),
       ...(scenario.type === "dependency-slow" && {
         latencyP99: formatDuration(0.95 * durationToMs(timeout)),
