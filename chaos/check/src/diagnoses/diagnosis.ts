@@ -66,6 +66,8 @@ export interface Hypothesis {
   patches: Patch[];
   /** What else the patches change that no request exercises, as a sentence without a period. */
   caveat?: string;
+  /** The patches only take effect if a pod takes longer than this to shut down. */
+  minShutdownMs?: number;
   /** The cause that is shown if the patches help, if that isn't the diagnosis's own. */
   proves?: "no-prestop" | "no-readiness-probe" | "grace-period-too-short";
 }

@@ -205,6 +205,24 @@ describe("shutdown", () => {
     assert.doesNotMatch(summarize(evidence, failBetween(4000, 9000, "HTTP 500")).join(), /stale/);
   });
 
+  test("failures until a StatefulSet's pod is back mean that its caller doesn't fail over", () => {
+    const pods = [
+      deleted({ goneMs: 4000 }, { name: "api-1" }),
+      createPod("api-1", { createdMs: 4000, ready: [[8000, Infinity]] }),
+      createPod("api-0"),
+    ];
+    const workloads = [createWorkload("api", { kind: "StatefulSet", pods }), createWorkload("web")];
+    const evidence = createEvidence("rollout", "api", workloads, {
+      calls: [{ from: "web", to: "api" }],
+    });
+
+    const errors = failBetween(2000, 8000, "HTTP 502");
+    assert.equal(diagnoseOne(evidence, errors, "no-failover").workload, "web");
+    for (const part of [failBetween(2000, 4000, "HTTP 502"), failBetween(5000, 8000, "HTTP 502")]) {
+      assert.doesNotMatch(summarize(evidence, part).join(), /no-failover/);
+    }
+  });
+
   test("a caller that keeps connecting to a pod that is gone has stale addresses", () => {
     const pod = deleted({ goneMs: 4500 });
     const client = createPod("front-1");

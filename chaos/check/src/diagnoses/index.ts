@@ -15,6 +15,7 @@ import {
   readinessChecksDependency,
 } from "./dependencies.ts";
 import type { Evidence, Explanation } from "./diagnosis.ts";
+import { noFailover } from "./failover.ts";
 import {
   noBudget,
   replicasOnOneNode,
@@ -119,6 +120,7 @@ const DIAGNOSES = [
   noReadinessProbe,
   undetectedCrash,
   versionSkew,
+  noFailover,
   startupDisruptsOthers,
   readyTooEarly,
 

@@ -196,5 +196,6 @@ export function extendGrace(workload: Workload): Hypothesis {
     change: `a grace period of ${terminationGracePeriodSeconds} s`,
     advice: "Raise terminationGracePeriodSeconds above the preStop hook plus the slowest request.",
     patches: [patchPods(workload, { terminationGracePeriodSeconds })],
+    minShutdownMs: 1000 * getGraceSeconds(workload),
   };
 }

@@ -9,6 +9,8 @@ const MAX_PODS = 24;
 /** A pod's life during a scenario. Times are in milliseconds since the fault. */
 export interface PodRow {
   name: string;
+  /** The ID of the pod's workload. */
+  workload: string;
   phases: {
     name: "starting" | "ready" | "preStop" | "SIGTERM" | "terminating";
     fromMs: number;
@@ -43,6 +45,7 @@ function toRow(pod: PodRecord, workload: ObservedWorkload, evidence: Evidence): 
   const last = pod.termination && connections.findLast(({ server }) => server === pod);
   return {
     name: pod.name,
+    workload: workload.id,
     phases,
     removedMs: last && relative(Math.max(last.startMs, sinceMs)),
     exits: pod.exits
@@ -61,6 +64,12 @@ function toRow(pod: PodRecord, workload: ObservedWorkload, evidence: Evidence): 
       }),
   };
 }
+
+/** Returns the time from a pod's deletion until it was gone, or 0 if it wasn't deleted. */
+export const getShutdownMs = ({ phases }: PodRow): number =>
+  phases
+    .filter(({ name }) => name !== "starting" && name !== "ready")
+    .reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
 
 /** Returns a row for each pod that has changed during a scenario. */
 export function listPodRows(evidence: Evidence): PodRow[] {

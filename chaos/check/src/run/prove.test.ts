@@ -86,6 +86,20 @@ test("an experiment may show another cause than the diagnosis", async () => {
   ]);
 });
 
+test("a longer grace period proves nothing unless a pod has used it", async () => {
+  const hypotheses = [scaleTo(3, { proves: "grace-period-too-short", minShutdownMs: 15_000 })];
+  const flaw = cause("keep-alive-pins-pod", { hypotheses });
+  const getTitle = async (toMs: number) => {
+    const phases = [{ name: "terminating" as const, fromMs: 0, toMs }];
+    const pods = [{ name: "web-1", workload: "web", phases, removedMs: 0, exits: [] }];
+    const [finding] = await prove([flaw], () => ({ ...result(), pods }));
+    return finding?.[0];
+  };
+
+  assert.equal(await getTitle(20_000), "grace-period-too-short (web), proved");
+  assert.equal(await getTitle(4000), "keep-alive-pins-pod (web), suspected");
+});
+
 test("a patch with effects that no request exercises isn't proved", async () => {
   const flaw = cause("single-replica", { hypotheses: [scaleTo(3, { caveat: "Sessions" })] });
   assert.deepEqual(await prove([flaw], () => result()), [

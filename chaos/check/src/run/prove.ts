@@ -5,6 +5,7 @@ import type { Hypothesis, Patch } from "../diagnoses/diagnosis.ts";
 import type { Cause } from "../diagnoses/index.ts";
 import type { Scenario } from "../model/scenario.ts";
 import { selectScenarios } from "../plan/scenarios.ts";
+import { getShutdownMs } from "./pod-rows.ts";
 import {
   type Finding,
   findHelpfulTrial,
@@ -110,6 +111,20 @@ function findReplacement(
     : undefined;
 }
 
+/** Objects if the patch can't have made a difference, so that the flaw was only absent by chance. */
+function findUnusedPatch(
+  { finding, hypothesis: { minShutdownMs } }: Attempt,
+  results: readonly ScenarioResult[],
+): Objection | undefined {
+  if (minShutdownMs === undefined) return undefined;
+  const wasUsed = results
+    .flatMap(({ pods = [] }) => pods)
+    .some((pod) => pod.workload === finding.cause.workload && getShutdownMs(pod) > minShutdownMs);
+  return wasUsed
+    ? undefined
+    : { outcome: "undecided", problem: "no pod needed the additional time in that run" };
+}
+
 /** Judges a patch. It has helped if none of the affected scenarios gives a reason to object. */
 function judge(
   attempt: Attempt,
@@ -123,6 +138,7 @@ function judge(
     ...affected.map((result) => findRemainder(finding, result)),
     ...affected.map((result) => findHarm(finding, known, result)),
     after && findReplacement(attempt, known, after),
+    findUnusedPatch(attempt, affected),
   ].find((each) => each !== undefined);
   return { hypothesis, after, outcome: "helped", ...objection };
 }
