@@ -28,3 +28,14 @@ test("rare failures are the baseline, and frequent ones end the check", async ()
   assert.deepEqual([failures.length, requests], [4, 200]);
   await assert.rejects(calibrate(40, createServer(1000, 2)), /fail without any fault.*HTTP 500/);
 });
+
+test("an application that the ramp has overloaded gets time to recover", async () => {
+  let downMs = 0;
+  const { perSecond, failures } = await calibrate(40, async (rate, durationMs) => {
+    if (rate > 40) downMs = 15_000;
+    const failure = downMs > 0 && { error: "read ECONNRESET" };
+    downMs -= durationMs;
+    return Array.from({ length: 10 }, (_, i) => ({ startMs: i, endMs: i + 200, ...failure }));
+  });
+  assert.deepEqual([perSecond, failures], [10, []]);
+});

@@ -18,6 +18,8 @@ const HEADROOM = 2;
 /** The rates that are tried, in order, as shares of the highest. */
 const RAMP = [1 / 8, 1 / 4, 1 / 2, 1];
 const MIN_PER_SECOND = 1;
+/** An application that the ramp has overloaded gets this many steps at a low rate to recover. */
+const MAX_RECOVERY_STEPS = 20;
 /** Requests are queuing if their median takes this much longer than at the lowest rate. */
 const SLOWDOWN = { factor: 1.5, marginMs: 50 };
 /** With a larger share of failures without any fault, a scenario's failures would be invisible. */
@@ -69,15 +71,28 @@ async function findCapacity(maxPerSecond: number, measure: Measure): Promise<num
  */
 export async function calibrate(maxPerSecond: number, measure: Measure): Promise<Baseline> {
   const capacity = await findCapacity(HEADROOM * maxPerSecond, measure);
-  return runControl(Math.max(MIN_PER_SECOND, capacity / HEADROOM), measure);
+  const perSecond = Math.max(MIN_PER_SECOND, capacity / HEADROOM);
+  const samples = await measure(perSecond, CONTROL_MS);
+  const wasOverloaded = capacity < HEADROOM * maxPerSecond;
+  if (!wasOverloaded || getFailureShare(samples) <= MAX_FAILURE_SHARE) {
+    return toBaseline(perSecond, samples);
+  }
+
+  // The last step of the ramp may have filled queues, or failed the pods' probes.
+  for (let step = 0; step < MAX_RECOVERY_STEPS; step++) {
+    if (getFailureShare(await measure(2 * MIN_PER_SECOND, STEP_MS)) === 0) break;
+  }
+  return runControl(Math.max(MIN_PER_SECOND, perSecond / 2), measure);
 }
 
 /**
  * Measures the requests without a fault.
  * @throws Error if too many fail
  */
-export async function runControl(perSecond: number, measure: Measure): Promise<Baseline> {
-  const samples = await measure(perSecond, CONTROL_MS);
+export const runControl = async (perSecond: number, measure: Measure): Promise<Baseline> =>
+  toBaseline(perSecond, await measure(perSecond, CONTROL_MS));
+
+function toBaseline(perSecond: number, samples: readonly Sample[]): Baseline {
   const failures = samples.filter(isFailure);
   if (getFailureShare(samples) > MAX_FAILURE_SHARE) {
     throw new Error(
