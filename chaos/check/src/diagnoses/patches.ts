@@ -6,7 +6,6 @@ import type { Hypothesis, Patch } from "./diagnosis.ts";
 
 /** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
 const PRE_STOP_SECONDS = 5;
-const MIN_USEFUL_HOOK_SECONDS = 2;
 const DEFAULT_GRACE_SECONDS = 30;
 const MAX_STARTUP_SECONDS = 300;
 
@@ -97,11 +96,11 @@ export function delayShutdown(
 
 /**
  * Proposes preStop hooks for all containers, for a cause that they may only hide. If they help, that
- * only proves the lack of a hook if no hook already waits for kube-proxy.
+ * only proves the lack of a hook if no hook already waits.
  */
 export function tryHooks(workload: Workload): Hypothesis[] {
   const containers = listContainers(workload);
-  const hasHook = containers.some((each) => getSleepSeconds(each) >= MIN_USEFUL_HOOK_SECONDS);
+  const hasHook = containers.some((each) => getSleepSeconds(each) > 0);
   return delayShutdown(workload, containers).map((each) =>
     hasHook ? each : { ...each, proves: "no-prestop" },
   );
