@@ -187,21 +187,18 @@ function buildStep(input: ExperimentInput): Step {
     }
 
     case "dependency-slow": {
-      // A frozen server accepts connections, so only a timeout for the response helps. Behind a slow
-      // network it doesn't, which needs a timeout for connecting. Many clients have only one of them.
+      // Behind a slow network, connecting hangs. A frozen server accepts connections, so then only a
+      // timeout for the response helps. Many clients have only one of these timeouts.
       const timeoutMs = durationToMs(config.limits.timeout);
       const phaseMs = timeoutMs + HANG_WINDOW_MS;
-      const freeze = buildTemplate("pause", "pods", { mode: "all", selector });
-
-      const callers = { mode: "all", selector: { namespaces } };
-      const delay = { latency: toSeconds(2 * timeoutMs) };
-      const template = buildTemplate("delay", "pods", {
+      const delay = buildTemplate("delay", "pods", {
         mode: "all",
         selector,
-        target: callers,
-        delay,
+        target: { mode: "all", selector: { namespaces } },
+        delay: { latency: toSeconds(2 * timeoutMs) },
       });
-      return { ...lasting(freeze, phaseMs), next: template, nextMs: phaseMs };
+      const freeze = buildTemplate("pause", "pods", { mode: "all", selector });
+      return { ...lasting(delay, phaseMs), next: freeze, nextMs: phaseMs };
     }
 
     case "dns-outage":
