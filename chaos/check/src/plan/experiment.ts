@@ -28,6 +28,8 @@ const MIN_RECOVERY_MS = 30_000;
 const DNS_OUTAGE_MS = 8000;
 /** Requests that begin this long after a dependency has become slow can still reach their timeout. */
 const HANG_WINDOW_MS = 3000;
+/** Two faults overlap for this long, so that clients can't reconnect between them. */
+const OVERLAP_MS = 1000;
 /** A pod that moves to another node is rarely back sooner. Many clients give up after ten retries. */
 const MIN_DOWN_MS = 15_000;
 /** An outage lasts until liveness probes would react to it, but no longer than this. */
@@ -114,9 +116,10 @@ interface Step {
   /** How long a fault lasts, or how long an operation may take. */
   durationMs: number;
   hasDeadline: boolean;
-  /** A fault that follows, and how long it lasts unless it is instantaneous. */
+  /** An instantaneous fault that follows. */
   next?: FaultTemplate;
-  nextMs?: number;
+  /** A fault that begins while the first one lasts, and ends `extraMs` after it. */
+  overlapping?: { template: FaultTemplate; extraMs: number };
 }
 
 function buildStep(input: ExperimentInput): Step {
@@ -198,7 +201,7 @@ function buildStep(input: ExperimentInput): Step {
         delay: { latency: toSeconds(2 * timeoutMs) },
       });
       const freeze = buildTemplate("pause", "pods", { mode: "all", selector });
-      return { ...lasting(delay, phaseMs), next: freeze, nextMs: phaseMs };
+      return { ...lasting(delay, phaseMs), overlapping: { template: freeze, extraMs: phaseMs } };
     }
 
     case "dns-outage":
@@ -215,6 +218,24 @@ function buildStep(input: ExperimentInput): Step {
   }
 }
 
+function buildWorkflow({ template, durationMs, hasDeadline, next, overlapping }: Step) {
+  const first = workflow(hasDeadline ? toSeconds(durationMs) : "", template, next);
+  if (!overlapping) return first;
+
+  const templates = [
+    { name: "overlap", templateType: "Parallel", children: [first.entry, "later"] },
+    ...first.templates,
+    { name: "later", templateType: "Serial", children: ["wait", "second"] },
+    { name: "wait", templateType: "Suspend", deadline: toSeconds(durationMs - OVERLAP_MS) },
+    {
+      name: "second",
+      deadline: toSeconds(OVERLAP_MS + overlapping.extraMs),
+      ...overlapping.template,
+    },
+  ];
+  return { entry: "overlap", templates };
+}
+
 /** Returns the objects whose readiness shows that a workload is healthy. */
 function selectReady(workload: Workload) {
   const { kind, name } = workload;
@@ -226,7 +247,8 @@ function selectReady(workload: Workload) {
 /** Returns the text of the experiment's file. */
 export function writeScenario(input: ExperimentInput): string {
   const { scenario, workloads, behavior, config, placement } = input;
-  const { template, durationMs, hasDeadline, next, nextMs = 0 } = buildStep(input);
+  const step = buildStep(input);
+  const durationMs = step.durationMs + (step.overlapping?.extraMs ?? 0);
   const { timeout, failedRequests } = config.limits;
   const recoveryMs = getRecoveryMs(config, behavior);
 
@@ -246,14 +268,10 @@ export function writeScenario(input: ExperimentInput): string {
     proxyMode: "nftables",
     steadyState,
     load,
-    faults: workflow(
-      hasDeadline ? toSeconds(durationMs) : "",
-      template,
-      next && { ...next, ...(nextMs > 0 && { deadline: toSeconds(nextMs) }) },
-    ),
+    faults: buildWorkflow(step),
     recoveryTimeout: toSeconds(recoveryMs),
     expect: {
-      recovery: toSeconds(durationMs + nextMs + recoveryMs),
+      recovery: toSeconds(durationMs + recoveryMs),
       ...(isGraceful(scenario) && { failedRequests }),
       ...(scenario.type === "dependency-slow" && {
         latencyP99: formatDuration(0.95 * durationToMs(timeout)),

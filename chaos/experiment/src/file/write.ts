@@ -12,7 +12,7 @@ export const writeExperiment = (name: string, spec: object): string =>
 /**
  * Builds a workflow with one fault, or with two in turn.
  * @param duration "" for an instantaneous fault
- * @param next a fault that follows, with its own `deadline` unless it is instantaneous
+ * @param next an instantaneous fault that follows
  */
 export function workflow(duration: string, first: FaultTemplate, next?: FaultTemplate) {
   const { templateType, ...fields } = first;
