@@ -33,9 +33,9 @@ test("an application that the ramp has overloaded gets time to recover", async (
   let downMs = 0;
   const { perSecond, failures } = await calibrate(40, async (rate, durationMs) => {
     if (rate > 40) downMs = 15_000;
-    const failure = downMs > 0 && { error: "read ECONNRESET" };
+    const error = downMs > 0 ? "read ECONNRESET" : undefined;
     downMs -= durationMs;
-    return Array.from({ length: 10 }, (_, i) => ({ startMs: i, endMs: i + 200, ...failure }));
+    return Array.from({ length: 10 }, (_, i) => ({ startMs: i, endMs: i + 200, error }));
   });
   assert.deepEqual([perSecond, failures], [10, []]);
 });
