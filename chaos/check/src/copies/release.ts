@@ -101,6 +101,8 @@ export class Release {
     record.appliedMs = deps.clock.monotonic();
     for (const wave of plan.waves) {
       for (const object of wave) await this.applyOrReject(object, deps);
+      // The objects that were accepted roll out anyway, and their pods may have flaws of their own.
+      if (record.rejections.length > 0) await this.waitForWorkloads(wave, deps);
       this.requireNoRejection();
       if (wave === plan.waves.at(-1)) await this.prune(plan.prune, deps);
       for (const hook of wave.filter(isHook)) await this.waitForHook(hook);
@@ -196,6 +198,7 @@ export class Release {
       const { kind = "", metadata } = object;
       if (!isWorkloadKind(kind) || findRolloutProblem(object as Deployment)) continue;
       const { name = "", namespace = "" } = metadata;
+      if (this.record.rejections.some((each) => each.kind === kind && each.name === name)) continue;
       await waitForRollout({ kind, namespace, name }, deps);
     }
 

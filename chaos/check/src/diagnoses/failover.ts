@@ -9,6 +9,7 @@ import {
   getShutdown,
   isReadyAt,
   listCallers,
+  listConnectionsTo,
   PROXY_SYNC_MS,
   selectOverlapping,
   TOLERANCE_MS,
@@ -54,7 +55,14 @@ export const noFailover = defineDiagnosis({
       const [first] = absences;
       if (!first) return undefined;
 
-      const [caller] = listCallers(evidence, workload.id);
+      // Without a caller that has used the pod, the requests themselves went to it.
+      const clients = listConnectionsTo(evidence, { pods: [first.pod] }).map(
+        ({ client }) => client,
+      );
+      const caller = listCallers(evidence, workload.id).find(
+        ({ id, pods }) =>
+          evidence.reached.includes(id) && pods.some((pod) => clients.includes(pod)),
+      );
       return {
         workload: (caller ?? workload).id,
         failures: [...new Set(absences.flatMap(({ failures }) => failures))],

@@ -211,9 +211,15 @@ describe("shutdown", () => {
       createPod("api-1", { createdMs: 4000, ready: [[8000, Infinity]] }),
       createPod("api-0"),
     ];
-    const workloads = [createWorkload("api", { kind: "StatefulSet", pods }), createWorkload("web")];
+    const client = createPod("web-1");
+    const workloads = [
+      createWorkload("api", { kind: "StatefulSet", pods }),
+      createWorkload("backup"),
+      createWorkload("web", { pods: [client] }),
+    ];
     const evidence = createEvidence("rollout", "api", workloads, {
-      calls: [{ from: "web", to: "api" }],
+      calls: ["backup", "web"].map((from) => ({ from, to: "api" })),
+      connections: pods.slice(0, 1).map((pod) => connect(pod, -5000, { client })),
     });
 
     const errors = failBetween(2000, 8000, "HTTP 502");

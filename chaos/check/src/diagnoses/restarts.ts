@@ -216,8 +216,6 @@ export const startupHangs = defineDiagnosis({
   name: "startup-hangs",
   isBlocking: true,
   explain(evidence, all) {
-    // A rejected upgrade ends at once, while its new pods are still starting.
-    if (evidence.release?.rejections.length) return [];
     // A pod that waits for a stuck one has no flaw of its own.
     const others = [livenessKillsStartup, crashLoop, startupDeadlock];
     if (others.some(({ explain }) => explain(evidence, []).length > 0)) return [];

@@ -2,10 +2,12 @@
 import { cpSync, existsSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
 import { errorMessage, unlessErrorCode } from "@flotilla/base";
 import type { Environment } from "@flotilla/kubectl";
 import { capture } from "@flotilla/process/command.ts";
 import { readUserBytes } from "@flotilla/process/read-input.ts";
+import * as z from "zod";
 import { isChart, type Manifest, readManifests, type Source } from "./manifests.ts";
 import { checkOutRevision, findCounterpart } from "./revision.ts";
 
@@ -13,6 +15,9 @@ const VALUES_FLAG = "--values=";
 const MAX_UNPACKED_BYTES = 100 * 1024 * 1024;
 const BUILD_TIMEOUT_MS = 120_000;
 const MAX_ERROR_LENGTH = 200;
+
+/** The part of Chart.yaml that says where its dependencies are from. */
+const CHART = z.object({ dependencies: z.array(z.object({ repository: z.string().nullish() })) });
 
 /** The options `--from` and `--from-set`. */
 export interface OldVersion {
@@ -73,7 +78,8 @@ async function provideDependencies(
   const isLinked = [oldChart, join(oldChart, "charts")].some((path) =>
     lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink(),
   );
-  const hasRemote = /\brepository:\s*["']?[\w@]/.test(manifest);
+  const { dependencies = [] } = CHART.safeParse(tryParseYaml(manifest)).data ?? {};
+  const hasRemote = dependencies.some(({ repository }) => repository);
   if (!hasRemote || isLinked || listArchives(oldChart).length > 0) return;
 
   // The archive of a local chart has the new version's templates, whatever its version says.

@@ -11,6 +11,7 @@ import { classifyFailure } from "../model/application.ts";
 import type { PodRow } from "../run/pod-rows.ts";
 import type { ScenarioResult } from "../run/result.ts";
 
+const MAX_PODS = 24;
 const MAX_ERRORS = 8;
 /** The marks of a pod are above its bars. */
 const MARK_HEIGHT = 12;
@@ -69,7 +70,7 @@ export function drawPodGroups(
       title: "Pods",
       legend:
         "▼ removal from the Service (the last new connection); ✕ a container's exit, to a second; orange: after SIGTERM, inferred from the hook",
-      lanes: pods.map((pod) => drawPod(axis, pod)),
+      lanes: pods.slice(0, MAX_PODS).map((pod) => drawPod(axis, pod)),
     },
     { title: "Failed requests", legend: "by kind of error", lanes: errors },
   ];

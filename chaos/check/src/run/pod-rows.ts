@@ -4,8 +4,6 @@ import { findPreStopSeconds } from "../diagnoses/patches.ts";
 import { findServingContainer } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 
-const MAX_PODS = 24;
-
 /** A pod's life during a scenario. Times are in milliseconds since the fault. */
 export interface PodRow {
   name: string;
@@ -76,9 +74,7 @@ export function listPodRows(evidence: Evidence): PodRow[] {
   const hasChanged = ({ createdMs, readyPeriods }: PodRecord) =>
     createdMs >= evidence.startMs ||
     readyPeriods.some(({ toMs }) => toMs >= evidence.startMs && toMs <= evidence.endMs);
-  return evidence.workloads
-    .flatMap((workload) =>
-      workload.pods.filter(hasChanged).map((pod) => toRow(pod, workload, evidence)),
-    )
-    .slice(0, MAX_PODS);
+  return evidence.workloads.flatMap((workload) =>
+    workload.pods.filter(hasChanged).map((pod) => toRow(pod, workload, evidence)),
+  );
 }
