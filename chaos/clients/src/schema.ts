@@ -50,6 +50,26 @@ export const POSTGRES = z.strictObject({
   tls,
 });
 
+export const MYSQL = z.strictObject({
+  host: text.describe("The hostname of the primary's Service."),
+  port: port.default(3306).describe("The port."),
+  database: text
+    .default("flotilla")
+    .describe("The database, which the user must be allowed to create, along with its tables."),
+  username: text.default("root").describe("The user."),
+  password,
+  tls,
+});
+
+export const RABBITMQ = z.strictObject({
+  host: text.describe("The hostname of the brokers' Service."),
+  port: port.default(5672).describe("The port of AMQP 0-9-1."),
+  vhost: text.default("/").describe("The virtual host."),
+  username: text.default("guest").describe("The user."),
+  password: text.default("guest").describe("The password, usually as `$(VARIABLE)`."),
+  tls,
+});
+
 export const ETCD = z.strictObject({
   endpoints: z
     .array(text)
@@ -113,6 +133,8 @@ export type TlsFields = NonNullable<z.output<typeof tls>>;
 export type RequestTemplate = z.output<typeof request>;
 export type RedisConfig = z.output<typeof REDIS>;
 export type PostgresConfig = z.output<typeof POSTGRES>;
+export type MysqlConfig = z.output<typeof MYSQL>;
+export type RabbitmqConfig = z.output<typeof RABBITMQ>;
 export type EtcdConfig = z.output<typeof ETCD>;
 export type NatsConfig = z.output<typeof NATS>;
 export type HttpConfig = z.output<typeof HTTP>;

@@ -24,7 +24,7 @@ export {
   type Probe,
   type ServicePort,
 } from "./file/types.ts";
-export { WORKLOAD } from "./file/workload-schema.ts";
+export { CONTAINER_LOAD, WORKLOAD } from "./file/workload-schema.ts";
 export {
   BUILT_IN_CLIENTS,
   type CheckSpec,

@@ -10,8 +10,15 @@ export {
 } from "./app.ts";
 export { requireConsent } from "./consent.ts";
 export type { LogEntry } from "./logs/excerpt.ts";
+export { unsyncedWrites } from "./measure/power.ts";
 export { countedSamples, isFailure, type Sample } from "./measure/samples.ts";
-export { EXIT_CODES, type Impact, type Problem, type Verdict } from "./measure/verdict.ts";
+export {
+  type ClientWorkloadResult,
+  EXIT_CODES,
+  type Impact,
+  type Problem,
+  type Verdict,
+} from "./measure/verdict.ts";
 export { findServedKind, formatApiVersion } from "./operations/kinds.ts";
 export { findRolloutProblem, waitForRollout } from "./operations/rollout.ts";
 export {
@@ -65,3 +72,4 @@ export { runOpenLoop } from "./watch/open-loop.ts";
 export { boundedOutput, LOGGED_OUT, WEBSOCKET_CUT, withLastLine } from "./watch/output.ts";
 export { isReady, unreadyPod } from "./watch/unready.ts";
 export { describeInjection } from "./workloads/circumstances.ts";
+export { WORKLOAD_LABEL } from "./workloads/pod-spec.ts";

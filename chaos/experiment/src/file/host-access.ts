@@ -6,6 +6,7 @@ import type { Pod, PodSpec } from "@flotilla/api";
 import type { HttpChaos } from "../kinds/http-chaos.ts";
 import type { Role } from "./roles.ts";
 import type { ExperimentWithoutFaults, HttpTarget } from "./types.ts";
+import type { ClientWorkloadSpec } from "./workload-types.ts";
 
 /**
  * The namespace whose pods may have the host's root directory, and whose Secrets and
@@ -24,6 +25,8 @@ const CONFINED_VOLUME_FIELDS = new Set([
 ]);
 const SAFE_METHODS = ["GET", "HEAD", "OPTIONS"];
 const READABLE_BY_OTHERS = 0o004;
+
+type Client = Pick<ClientWorkloadSpec, "command" | "image" | "namespace" | "env" | "files">;
 
 export interface HostAccess {
   /** The path of the field, such as "spec.checks[0]". */
@@ -70,8 +73,8 @@ export async function findHostAccess(
     addPod(`checks[${i}]`, job.namespace, [...listPrivileges(pod), ...account], pod);
   }
 
-  for (const [i, { command, image, namespace, env, files = [] }] of spec.workloads.entries()) {
-    addPod(`workloads[${i}]`, namespace, command && !image ? ["the host's files"] : [], {
+  const addClient = (field: string, { command, image, namespace, env, files = [] }: Client) => {
+    addPod(field, namespace, command && !image ? ["the host's files"] : [], {
       image,
       command,
       env,
@@ -79,9 +82,15 @@ export async function findHostAccess(
     for (const file of files) {
       const target = realpathSync(resolve(dirname(path), file));
       if (!isCompanion(target, path)) {
-        add(`workloads[${i}]`, "copies a file of the host into a pod and the report", target);
+        add(field, "copies a file of the host into a pod and the report", target);
       }
     }
+  };
+  for (const [i, workload] of spec.workloads.entries()) addClient(`workloads[${i}]`, workload);
+  for (const [i, { container }] of spec.load.entries()) {
+    if (!container) continue;
+    const { k6, files = [] } = container;
+    addClient(`load[${i}]`, { ...container, files: k6 ? [k6, ...files] : files });
   }
 
   for (const [i, role] of spec.roles.entries()) {

@@ -20,7 +20,7 @@ import {
 import { validateWorkloads } from "./validate-workloads.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
-const LOADS = ["api", "http", "etcd"] as const;
+const LOADS = ["api", "http", "container", "etcd"] as const;
 const MAX_REQUESTS_IN_FLIGHT = 5000;
 
 /** Returns the JSON Schema of experiment files, for editors. */

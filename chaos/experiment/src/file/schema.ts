@@ -7,7 +7,7 @@ import type { Workflow } from "../flow/types.ts";
 import { EXPLORE } from "./explore-schema.ts";
 import { duration, HTTP_REQUEST, SESSION, someTexts } from "./fields.ts";
 import { ROLE } from "./roles.ts";
-import { CHECK, WORKLOAD } from "./workload-schema.ts";
+import { CHECK, CONTAINER_LOAD, WORKLOAD } from "./workload-schema.ts";
 
 const DEFAULT_LOAD = { name: "writes", api: { verb: "write" } };
 const DEFAULT_CLIENTS = 2;
@@ -171,6 +171,9 @@ const loadFields = z.strictObject({
     .describe(
       "Sends [HTTP requests](../guides/chaos.md#http-load) on schedule, whether or not earlier ones have finished.",
     ),
+  container: CONTAINER_LOAD.optional().describe(
+    "Runs k6 or a command of yours in a pod. `perSecond` doesn't apply to k6.",
+  ),
   etcd: z
     .strictObject({
       reads: z

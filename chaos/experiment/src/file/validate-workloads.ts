@@ -4,11 +4,14 @@ import { errorMessage } from "@flotilla/base";
 import type { ModelName } from "@flotilla/checkers";
 import { requireOne } from "./require-one.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
+import { WORKLOAD } from "./workload-schema.ts";
 import { BUILT_IN_CLIENTS, type BuiltInClient, type ClientWorkloadSpec } from "./workload-types.ts";
 
 /** The models of the built-in clients that don't support all of them. */
 const MODELS: Partial<Record<BuiltInClient, readonly ModelName[]>> = {
   etcd: ["set", "register"],
+  mysql: ["set"],
+  rabbitmq: ["queue"],
   nats: ["set"],
 };
 /** The built-in clients that can tell the primary's term. */
@@ -27,6 +30,17 @@ export function validateWorkloads(
       errors.duplicate(`${path}.name`, workload.name);
     }
     validateWorkload(workload, path, errors);
+  }
+  for (const [i, { name, container }] of load.entries()) {
+    if (!container) continue;
+    const path = `spec.load[${i}]`;
+    if (!WORKLOAD.shape.name.safeParse(name).success) {
+      errors.invalid(`${path}.name`, name, "must be a DNS label of up to 30 characters");
+    }
+    requireOne(container, ["k6", "command"], `${path}.container`, errors);
+    for (const [j, variable] of container.env.entries()) {
+      requireOne(variable, ["value", "valueFrom"], `${path}.container.env[${j}]`, errors);
+    }
   }
   for (const [i, check] of checks.entries()) {
     if (checks.findIndex(({ name }) => name === check.name) < i) {
@@ -70,7 +84,7 @@ function validateWorkload(workload: ClientWorkloadSpec, path: string, errors: Fi
 }
 
 function validateReplicas(
-  { replicas, command, http, model }: ClientWorkloadSpec,
+  { replicas, command, http, rabbitmq, model }: ClientWorkloadSpec,
   path: string,
   errors: FieldErrors,
 ): void {
@@ -82,8 +96,9 @@ function validateReplicas(
   if (read && command && !labelSelector) {
     errors.required(`${path}.labelSelector`, "for a workload with a command");
   }
-  if (read && http && model === "queue") {
-    errors.forbidden(path, "the http client can't read a queue without consuming it");
+  if (read && (http || rabbitmq) && model === "queue") {
+    const client = http ? "http" : "rabbitmq";
+    errors.forbidden(path, `the ${client} client can't read a queue without consuming it`);
   }
 
   try {

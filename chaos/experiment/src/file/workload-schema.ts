@@ -1,7 +1,15 @@
 import type { Job } from "@flotilla/api";
 import { embedJsonSchema, port, text, textMap } from "@flotilla/api/custom/file-format.ts";
 import { builtInType } from "@flotilla/api/custom/schema-parts.ts";
-import { ETCD, HTTP, NATS, POSTGRES, REDIS } from "@flotilla/workload-clients/schema.ts";
+import {
+  ETCD,
+  HTTP,
+  MYSQL,
+  NATS,
+  POSTGRES,
+  RABBITMQ,
+  REDIS,
+} from "@flotilla/workload-clients/schema.ts";
 import * as z from "zod";
 import { duration, someTexts } from "./fields.ts";
 
@@ -107,11 +115,38 @@ export const WORKLOAD = z.strictObject({
     ),
   redis: REDIS.optional().describe("The built-in client for Redis and Valkey."),
   postgres: POSTGRES.optional().describe("The built-in client for PostgreSQL."),
+  mysql: MYSQL.optional().describe(
+    "The built-in client for MySQL and MariaDB. It has the model `set`.",
+  ),
+  rabbitmq: RABBITMQ.optional().describe(
+    "The built-in client for RabbitMQ. It has the model `queue`.",
+  ),
   etcd: ETCD.optional().describe(
     "The built-in client for an etcd that runs in pods. It has the models `set` and `register`.",
   ),
   nats: NATS.optional().describe("The built-in client for NATS JetStream. It has the model `set`."),
   http: HTTP.optional().describe("The built-in client for an HTTP API."),
+});
+
+/** A load that a program of the user generates. */
+export const CONTAINER_LOAD = z.strictObject({
+  ...WORKLOAD.pick({ namespace: true, nodes: true, env: true }).shape,
+  image: text.describe("The image. It needs `sh` and `sleep`."),
+  k6: text
+    .optional()
+    .describe(
+      "A script that the image's k6 runs with the script's own options, and again whenever it ends. Each HTTP request and each failed check counts.",
+    ),
+  command: someTexts
+    .optional()
+    .describe(
+      "A command that is run again and again. Each run counts as a request, which has failed unless it exits with 0.",
+    ),
+  files: someTexts
+    .optional()
+    .describe(
+      "Other files for the working directory, relative to this file. Up to 1 MiB in total.",
+    ),
 });
 
 export const CHECK = z.strictObject({

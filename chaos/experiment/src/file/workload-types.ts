@@ -2,7 +2,15 @@ import type * as z from "zod";
 import type { CHECK, WORKLOAD } from "./workload-schema.ts";
 
 /** The fields of a workload that select a built-in client. chaos/clients defines their contents. */
-export const BUILT_IN_CLIENTS = ["redis", "postgres", "etcd", "nats", "http"] as const;
+export const BUILT_IN_CLIENTS = [
+  "redis",
+  "postgres",
+  "mysql",
+  "rabbitmq",
+  "etcd",
+  "nats",
+  "http",
+] as const;
 export type BuiltInClient = (typeof BUILT_IN_CLIENTS)[number];
 
 /**

@@ -33,7 +33,7 @@ function mayUseServices({ spec }: Outcome["experiment"]): boolean {
     ready?.kind === "Node" || ready?.namespace === "kube-system";
   return (
     !spec.steadyState.every(isAboutCluster) ||
-    spec.load.some(({ http }) => http) ||
+    spec.load.some(({ http, container }) => http || container) ||
     spec.workloads.length + spec.checks.length > 0 ||
     spec.faults.templates.some(({ templateType }) => ["StatusCheck", "Task"].includes(templateType))
   );

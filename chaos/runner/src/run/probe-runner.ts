@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { type Clock, type Logger, type Random, seededRandom } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, seededRandom } from "@flotilla/base";
 import type { Experiment, Load } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
@@ -15,10 +15,12 @@ import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { runOpenLoop } from "../watch/open-loop.ts";
 import { type ProbeCaches, probeAttempt } from "../watch/probes.ts";
 import { type RepeatOptions, repeat } from "../watch/repeat.ts";
+import type { ClientPodsDeps } from "../workloads/client-pods.ts";
+import { ContainerLoad } from "../workloads/container-load.ts";
 import { trackChanges } from "./changes.ts";
 import type { Control } from "./control.ts";
 
-export interface ProbeRunnerDeps extends ProbeCaches {
+export interface ProbeRunnerDeps extends ProbeCaches, ClientPodsDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -64,6 +66,10 @@ export class ProbeRunner {
     for (const load of spec.load) {
       if (load.http) {
         await this.startHttpLoad(load, load.http);
+        continue;
+      }
+      if (load.container) {
+        await this.startContainerLoad(metadata.name, load, load.container);
         continue;
       }
 
@@ -237,6 +243,27 @@ export class ProbeRunner {
         for (const { close } of lanes) close();
       }),
     );
+  }
+
+  private async startContainerLoad(
+    experiment: string,
+    load: Load,
+    container: NonNullable<Load["container"]>,
+  ): Promise<void> {
+    const generator = new ContainerLoad(this.deps, experiment, load, container);
+    const deletePod = () =>
+      generator
+        .delete()
+        .catch((error) =>
+          this.deps.log.warn("can't delete a load's pod", { error: errorMessage(error) }),
+        );
+
+    await generator.create().catch(async (error) => {
+      await deletePod();
+      throw new Error(`load ${load.name}: ${errorMessage(error)}`, { cause: error });
+    });
+    const record = this.addIntermittent({ name: load.name, kind: "http" });
+    this.loops.push(generator.run(record, this.stopped.signal).finally(deletePod));
   }
 
   /**

@@ -31,7 +31,7 @@ export interface ClientWorkloadHost {
   spawnOnNode: (node: string, command: string[], output: ProcessOutput) => Promise<ClientProcess>;
 }
 
-interface ClientPodsDeps {
+export interface ClientPodsDeps {
   clock: Clock;
   api: ApiClient;
   workloadHost: ClientWorkloadHost;

@@ -44,11 +44,11 @@ export async function findReplicas(
   deps: ReplicaDeps,
 ): Promise<Replica[]> {
   const { replicas, namespace } = spec;
-  // An HTTP API has no request that shows a queue's messages without consuming them.
+  // An HTTP API and RabbitMQ have no request that shows a queue's messages without consuming them.
   if (
     replicas?.read === false ||
     (spec.command && !replicas) ||
-    (spec.http && spec.model === "queue")
+    ((spec.http || spec.rabbitmq) && spec.model === "queue")
   ) {
     return [];
   }
@@ -101,10 +101,10 @@ function arePeers(a: Pod, b: Pod): boolean {
 
 /** Returns the addresses that a built-in client is configured with. */
 function listServerUrls(
-  { redis, postgres, etcd, nats, http }: ClientWorkloadSpec,
+  { redis, postgres, mysql, etcd, nats, http }: ClientWorkloadSpec,
   variables: ReplicaDeps["variables"],
 ): URL[] {
-  const single = redis ?? postgres;
+  const single = redis ?? postgres ?? mysql;
   const addresses = [
     single
       ? `${single["host"]}:${single["port"]}`
