@@ -39,7 +39,6 @@ const NOT_PARSED: Record<string, string[]> = {
     "federation join --cluster-context",
     "federation unjoin --cluster-context",
     "check --namespace",
-    "chaos new --path",
     "chaos report <experiment>",
   ],
 };

@@ -14,7 +14,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { ok } from "./run.ts";
 
-const SERVERS = [
+export const SERVERS = [
   "redis-server",
   "postgresql-15",
   "patroni",

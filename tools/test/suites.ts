@@ -11,7 +11,7 @@ export const SUITES = {
   cloud: "a cluster with the simulated cloud provider",
   compose: "docker-compose.yml, with all experiments and five labs",
   databases:
-    "the verdicts of examples/databases, with the real Redis, PostgreSQL, Patroni, etcd and NATS",
+    "the verdicts of examples/databases and of `flotilla check`, with real databases and message brokers",
   drills:
     "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",

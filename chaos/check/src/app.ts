@@ -19,7 +19,7 @@ import type { Environment } from "@flotilla/kubectl";
 import type { BaseDeps } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
-import { type Adaptation, adapt, describeSubstitution } from "./adapt/index.ts";
+import { type Adaptation, adapt, adaptSupporting, describeSubstitution } from "./adapt/index.ts";
 import { adaptUpgrade } from "./adapt/upgrade.ts";
 import { type CheckDeps, runCheck } from "./check.ts";
 import { describeObject } from "./copies/relocate.ts";
@@ -62,7 +62,11 @@ export interface CheckRequest {
   helmArgs: string[];
   /** The version to upgrade from, if there is one. */
   oldVersion: OldVersion | undefined;
+  /** The paths of what is installed first, and isn't checked. */
+  supportingPaths: string[];
   configFile: string | undefined;
+  /** The path of a script for k6. */
+  k6: string | undefined;
   requests: string[];
   scenarios: string[];
   maxLanes: number;
@@ -88,7 +92,7 @@ export interface AppDeps extends BaseDeps {
 }
 
 /** Names the application after its directory, file or namespace. */
-function chooseName({ path, namespace = "" }: CheckRequest): string {
+function chooseName({ path, namespace = "" }: Partial<CheckRequest>): string {
   const stem = path
     ? basename(resolve(path)).replace(/(-[\d.]+)?\.(ya?ml|json|tgz)$/, "")
     : namespace;
@@ -104,10 +108,12 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
   const { path, namespace, configFile } = options;
   const name = chooseName(options);
   const file = configFile ? { name: configFile, text: readUserText(configFile) } : undefined;
-  const config = readConfig(file, options.requests);
+  const config = readConfig(file, options.requests, options.k6);
 
   const unknown = options.scenarios.find(
-    (word) => !SCENARIO_TYPES.some((type) => word === type || word.startsWith(`${type}-`)),
+    (word) =>
+      word !== "primary" &&
+      !SCENARIO_TYPES.some((type) => word === type || word.startsWith(`${type}-`)),
   );
   if (unknown !== undefined) {
     throw new Error(`--scenario ${unknown}: use one of ${SCENARIO_TYPES.join(", ")}`);
@@ -117,12 +123,26 @@ export async function readInput(options: CheckRequest, deps: AppDeps) {
   if (needsOld && !options.oldVersion) throw new Error(`--scenario ${needsOld} needs --from`);
 
   const { versions, ...read } = await readObjects(options, name, deps);
-  const input = { ...read, namespace, config };
   const env = { nowMs: deps.clock.now(), random: deps.random };
+  const manifests = await readSupporting(options.supportingPaths, deps);
+  const supporting = manifests.length > 0 ? adaptSupporting({ manifests, config }, env) : undefined;
+  const losesZone = options.scenarios.includes("zone-failure");
+  const input = { ...read, namespace, config, supporting, losesZone };
   const adaptation = versions
     ? adaptUpgrade(input, versions, env)
     : { ...adapt(input, env), upgrade: undefined };
   return { ...adaptation, name, config, commit: path && (await describeCommit(path)) };
+}
+
+/** Reads what `--with` names. A chart gets its default values. */
+async function readSupporting(paths: readonly string[], { variables, kubectl }: AppDeps) {
+  const lists = paths.map((path) =>
+    readManifests(
+      { path, namespace: "default", release: chooseName({ path }), helmArgs: [], variables },
+      kubectl,
+    ),
+  );
+  return (await Promise.all(lists)).flat();
 }
 
 /**

@@ -1,11 +1,12 @@
 import type { KubeObject, Pod } from "@flotilla/api";
 import { errorMessage, formatDuration, rfc3339 } from "@flotilla/base";
-import { durationToMs } from "@flotilla/chaos-experiment";
+import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
 import type { ClusterConnection, Outcome } from "@flotilla/chaos-runner";
 import { describeBlockedEgress, type Fact, formatCount, formatFacts } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
 import type { StatusReply } from "@flotilla/rpc/control";
 import type { Adaptation } from "./adapt/index.ts";
+import { withLocalVolumes } from "./adapt/storage.ts";
 import { changesNothing } from "./adapt/upgrade.ts";
 import { findCopyProblem } from "./copies/conflicts.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
@@ -13,15 +14,23 @@ import { explainCopy } from "./copies/explain.ts";
 import { CopyPool, type CopyPoolDeps, limitLanes, MAIN_LANE } from "./copies/pool.ts";
 import { applyPatches, listNamespaces } from "./copies/relocate.ts";
 import type { Patch } from "./diagnoses/diagnosis.ts";
-import { type CheckConfig, isIdentified } from "./input/config.ts";
-import { type Behavior, describeRequest, describeWorkloads } from "./model/application.ts";
+import { type CheckConfig, isIdentified, type OwnLoad } from "./input/config.ts";
+import {
+  type Baseline,
+  type Behavior,
+  describeRequest,
+  describeWorkloads,
+  type Workload,
+  ZONE,
+} from "./model/application.ts";
+import type { DataStore, UntestedStore } from "./model/data-store.ts";
 import type { Job } from "./model/records.ts";
 import { changesVersion, type Scenario } from "./model/scenario.ts";
 import type { Upgrade } from "./model/upgrade.ts";
 import { Recorder } from "./observe/recorder.ts";
-import { createLoad } from "./plan/calibrate.ts";
+import { createLoad, toBaseline } from "./plan/calibrate.ts";
 import { resolveRequest } from "./plan/entry-points.ts";
-import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
+import { getRecoveryMs, POWER_FAILURE_MS, writeControl } from "./plan/experiment.ts";
 import {
   chooseRequests,
   type LearnDeps,
@@ -30,10 +39,12 @@ import {
   tryRequest,
   waitForProxies,
 } from "./plan/learn.ts";
+import { describeOwnLoad } from "./plan/own-load.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
 import { formatFailures, type Report, summarizeResult } from "./report/report.ts";
 import { listGaps, markPartial } from "./run/coverage.ts";
 import { Lanes, type LanesDeps } from "./run/lanes.ts";
+import { startNeighbor } from "./run/neighbor.ts";
 import { testHypotheses } from "./run/prove.ts";
 import {
   acceptConclusions,
@@ -45,7 +56,12 @@ import {
   listFlaws,
   type ScenarioResult,
 } from "./run/result.ts";
-import { type ExperimentRun, runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
+import {
+  type ExperimentRun,
+  listRequests,
+  runScenario,
+  type ScenarioDeps,
+} from "./run/run-scenario.ts";
 import {
   chooseComparison,
   isOnlyInUpgrade,
@@ -55,12 +71,16 @@ import {
   withdrawIfRepaired,
 } from "./run/upgrade.ts";
 import { WorkTracker } from "./run/work.ts";
+import { findDataStores } from "./stores/recognize.ts";
 
 /** How long a copy gets jobs before its scenarios, to show that it does them. */
 const WORK_CONTROL_MS = 1000;
 
 export interface CheckInput
-  extends Pick<Adaptation, "objects" | "substitutions" | "upgradeHooks" | "skippedWorkloads"> {
+  extends Pick<
+    Adaptation,
+    "objects" | "supporting" | "substitutions" | "upgradeHooks" | "skippedWorkloads"
+  > {
   /** The application's name, a DNS label. */
   name: string;
   /** The commit of the manifests, if they are in a Git repository. */
@@ -94,6 +114,7 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
 
   try {
     await check.startRecording();
+    await check.installSupporting();
     const { copy, behavior } = await check.deployAndLearn();
     const scenarios = check.plan(copy, behavior);
 
@@ -111,23 +132,31 @@ export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Repo
 }
 
 function describeLoad({ requests, baseline }: Behavior, config: CheckConfig): Fact[] {
-  if (requests.length === 0) {
+  if (requests.length === 0 && !config.load) {
     return [["Requests", "none, because no Service serves HTTP or gRPC"]];
   }
 
   const { perSecond, failures, medianMs } = baseline;
   const limit =
-    perSecond < config.perSecond
+    perSecond < config.perSecond && !config.load
       ? ` instead of ${config.perSecond}, because requests queued or failed at higher rates`
       : "";
+  const names = config.load
+    ? describeOwnLoad(config.load)
+    : requests.map(describeRequest).join(", ");
   return [
-    ["Requests", `${requests.map(describeRequest).join(", ")}; ${perSecond} per second${limit}`],
+    ["Requests", `${names}; ${perSecond} per second${limit}`],
     [
       "Control",
       `${failures.length} of ${baseline.requests} requests failed without a fault; the median took ${Math.round(medianMs)} ms`,
     ],
   ];
 }
+
+const describeStore = ({ id, title, replicas, notes }: DataStore): Fact => [
+  "Data store",
+  `${id} (${title}, ${formatCount(replicas, "server")}). ${notes.join(" ")}`,
+];
 
 const omitChanges = (scenarios: readonly Scenario[]): Scenario[] =>
   scenarios.filter((scenario) => !changesVersion(scenario));
@@ -168,7 +197,9 @@ class Check {
   private readonly backlog: Job[] = [];
   /** What was learned from the first copy of the old version. */
   private oldBehavior: Behavior | undefined;
-  private results: ScenarioResult[] = [];
+  private supportingNamespaces: string[] = [];
+  private untestedStores: UntestedStore[] = [];
+  private readonly results: ScenarioResult[] = [];
   private findings: Finding[] = [];
 
   constructor(input: CheckInput, deps: CheckDeps, status: StatusReply) {
@@ -190,56 +221,60 @@ class Check {
     return this.recorder.start(nodes, this.finished.signal);
   }
 
+  /** Installs what `--with` names. It stays until the cluster is deleted. */
+  async installSupporting(): Promise<void> {
+    const { supporting } = this.input;
+    if (supporting.length === 0) return;
+    this.progress(`Installing ${formatCount(supporting.length, "object")} of --with`);
+    const { placement } = await this.deploy(supporting, "what --with installs");
+    this.supportingNamespaces = [...placement.namespaces.values()];
+  }
+
   /**
    * Deploys the main copy, and learns how the application behaves. If either fails, the error
    * includes a diagnosis of the copy.
    */
   async deployAndLearn(): Promise<{ copy: Copy; behavior: Behavior }> {
-    const { objects, config, timeoutMs, controlSocket } = this.input;
-    const diagnose = async (message: string, { placement }: Pick<Copy, "placement">) =>
-      `${message}\n${await explainCopy(placement, { ...this.deps, controlSocket })}`.trimEnd();
-
+    const { objects, config, timeoutMs } = this.input;
     this.progress(`Deploying a copy of ${formatCount(objects.length, "object")}`);
-    const deployed = await this.copies
-      .deploy(objects, { isExtra: false, timeoutMs })
-      .catch(async (error) => {
-        if (!(error instanceof NotReadyError)) throw error;
-        const message = `the application doesn't start: ${error.message}`;
-        throw new Error(await diagnose(message, error), { cause: error });
-      });
+    const deployed = await this.deploy(objects, "the application");
 
     try {
-      const requests = await chooseRequests(config.requests, objects, deployed, this.learnDeps);
+      const requests = config.load
+        ? []
+        : await chooseRequests(config.requests, objects, deployed, this.learnDeps);
       const copy = await this.copies.update(deployed, timeoutMs);
       this.images = listRunningImages(this.copies.listPods(copy.placement));
       if (requests.length > 0) {
         this.progress("Calibrating the load, and running it without a fault");
       }
-      const behavior = await learnBehavior(requests, config, copy, this.learnDeps);
+      const control = config.load && (await this.runOwnControl(config.load, copy));
+      const learned = await learnBehavior(requests, config, copy, this.learnDeps, control);
+      const behavior = { ...learned, stores: await this.findStores(copy) };
       this.work = this.createWorkTracker(copy, behavior);
       await this.waitForBacklog(copy);
       await this.requireWorkDone(copy, behavior);
       return { copy, behavior };
     } catch (error) {
       if (this.deps.signal.aborted) throw error;
-      throw new Error(await diagnose(errorMessage(error), deployed), { cause: error });
+      throw new Error(await this.addDiagnosis(errorMessage(error), deployed), { cause: error });
     }
   }
 
   /** Chooses the scenarios, and prints the plan. */
   plan({ workloads }: Copy, behavior: Behavior): Scenario[] {
     const { config, objects, upgrade } = this.input;
-    const all = listScenarios(workloads, behavior, { hasOldVersion: upgrade !== undefined });
+    const all = this.listScenarios(workloads, behavior, upgrade !== undefined);
     const scenarios = selectScenarios(all, this.input.scenarios);
     if (upgrade && changesNothing(upgrade)) {
       this.note("Both versions have the same objects, so the upgrade only runs their hooks");
     }
 
     const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
-    const problem = findCopyProblem(objects);
+    const problem = config.load ? "your load may name the main copy" : findCopyProblem(objects);
     this.maxLanes = problem ? 1 : limitLanes(this.input.maxLanes, pods);
 
-    if (scenarios.some(({ type }) => type === "power-failure")) {
+    if (scenarios.some(({ type }) => type === "power-failure" || type === "zone-failure")) {
       this.note(
         `The power failure ends after ${POWER_FAILURE_MS / 1000} s. Kubernetes would replace the node's pods five minutes later, which is not measured`,
       );
@@ -257,6 +292,7 @@ class Check {
       ...(config.processed
         ? [["Consumers", behavior.consumers.join(", ") || "none were seen"] as Fact]
         : []),
+      ...behavior.stores.map(describeStore),
       ["Scenarios", `${scenarios.length}, ${pace}${problem ? `, because ${problem}` : ""}`],
     ];
 
@@ -273,18 +309,18 @@ class Check {
     behavior: Behavior,
   ): Promise<void> {
     // Parallel scenarios would add the image at the same time.
-    if (scenarios.some(({ type }) => type === "broken-rollout")) {
+    if (scenarios.some(({ type }) => type === "broken-rollout" || type === "cpu-starvation")) {
       await this.deps.control.ensurePauseImage();
     }
 
-    const lanes = this.openLanes(this.input.objects, behavior, copy);
-    let changes: ScenarioResult[] = [];
+    const { results } = this;
     try {
-      changes = await this.runChanges([], scenarios, behavior);
-      this.results = [...changes, ...(await lanes.runAll(omitChanges(scenarios)))];
-    } catch (error) {
-      this.results = [...changes, ...lanes.listFinalResults()];
-      throw error;
+      // No other copy may exist during an upgrade.
+      const hasChanges = scenarios.some(changesVersion);
+      if (hasChanges) await this.copies.remove(copy.placement);
+      results.push(...(await this.runChanges([], scenarios, behavior)));
+      const options = { results, ...(!hasChanges && { main: copy }) };
+      await this.runOnCopies(this.input.objects, omitChanges(scenarios), behavior, options);
     } finally {
       this.findings = listFindings(this.results);
     }
@@ -306,11 +342,12 @@ class Check {
     });
     if (!old) return;
 
-    const available = listScenarios(old.copy.workloads, old.behavior);
+    const available = this.listScenarios(old.copy.workloads, old.behavior);
     const chosen = new Map(open.map((finding) => [finding, chooseComparison(finding, available)]));
-    const results = await this.openLanes(upgrade.oldObjects, old.behavior, old.copy).runAll(
-      available.filter((scenario) => [...chosen.values()].includes(scenario)),
-    );
+    const selected = available.filter((scenario) => [...chosen.values()].includes(scenario));
+    const results = await this.runOnCopies(upgrade.oldObjects, selected, old.behavior, {
+      main: old.copy,
+    });
     for (const [finding, scenario] of chosen) {
       const result = results.find((each) => each.scenario === scenario);
       finding.age = judgeAge(finding, result, old.copy.workloads);
@@ -327,9 +364,9 @@ class Check {
         ),
       rerun: async (patches, selected) => {
         await this.lanes?.close();
-        const lanes = this.openLanes(applyPatches(this.input.objects, patches), behavior);
-        const changes = await this.runChanges(patches, selected, behavior);
-        return [...changes, ...(await lanes.runAll(omitChanges(selected)))];
+        const results = await this.runChanges(patches, selected, behavior);
+        const objects = applyPatches(this.input.objects, patches);
+        return this.runOnCopies(objects, omitChanges(selected), behavior, { results });
       },
     });
     acceptConclusions(this.findings, this.results, this.input.config);
@@ -340,6 +377,7 @@ class Check {
     const gaps = listGaps({
       ...this.input,
       skippedRequests: [...this.skippedRequests],
+      untestedStores: this.untestedStores,
       workloads,
       behavior,
       results: this.results,
@@ -376,6 +414,111 @@ class Check {
 
   stopRecording(): void {
     this.finished.abort();
+  }
+
+  /** @throws Error with a diagnosis if the pods don't become ready */
+  private deploy(objects: readonly KubeObject[], subject: string): Promise<Copy> {
+    const { timeoutMs } = this.input;
+    return this.copies.deploy(objects, { isExtra: false, timeoutMs }).catch(async (error) => {
+      if (!(error instanceof NotReadyError)) throw error;
+      const message = `${subject} doesn't start: ${error.message}`;
+      throw new Error(await this.addDiagnosis(message, error), { cause: error });
+    });
+  }
+
+  private async addDiagnosis(message: string, { placement }: Pick<Copy, "placement">) {
+    const { controlSocket } = this.input;
+    return `${message}\n${await explainCopy(placement, { ...this.deps, controlSocket })}`.trimEnd();
+  }
+
+  /** @throws Error if the load doesn't run, or too many of its requests fail */
+  private async runOwnControl(load: OwnLoad, copy: Copy): Promise<Baseline> {
+    this.progress("Running your load without a fault");
+    await waitForProxies(this.learnDeps);
+    const text = writeControl(load, { ...copy, config: this.input.config });
+    const { runs, reasons } = await this.deps.runExperiment(
+      {
+        experiment: readExperiment(text, "load"),
+        text,
+        applyManifests: undefined,
+        onAcknowledged: undefined,
+      },
+      this.deps.signal,
+    );
+    const [run] = runs;
+    if (!run || run.aborted) {
+      const output = run?.problems.find((problem) => problem.output)?.output ?? "";
+      throw new Error(`your load doesn't work: ${reasons.join("; ")}\n${output}`.trimEnd());
+    }
+
+    const samples = listRequests(run);
+    const { steadyMs, endMs } = run.observations;
+    return toBaseline(
+      Math.max(1, Math.round((1000 * samples.length) / (endMs - steadyMs))),
+      samples,
+    );
+  }
+
+  private async findStores(copy: Copy): Promise<DataStore[]> {
+    const { objects, config } = this.input;
+    const { stores, untested, ephemeral } = await findDataStores(
+      copy,
+      objects,
+      config.dataStores,
+      this.deps.api,
+    );
+    this.untestedStores = untested;
+    for (const { id, title } of ephemeral) {
+      this.note(
+        `${id} (${title}) has one server and no claim, so its data ends with its pod. No writes were sent to it`,
+      );
+    }
+    return stores;
+  }
+
+  /**
+   * Runs scenarios on copies of some objects.
+   * @param results gets their results, and those so far if it is interrupted
+   * @param main a copy of these objects that is ready, if there is one
+   */
+  private async runOnCopies(
+    objects: readonly KubeObject[],
+    scenarios: readonly Scenario[],
+    behavior: Behavior,
+    { results = [], main }: { results?: ScenarioResult[]; main?: Copy } = {},
+  ): Promise<ScenarioResult[]> {
+    const run = async (lanes: Lanes, selected: readonly Scenario[]) => {
+      const found = await lanes.runAll(selected).catch((error) => {
+        results.push(...lanes.listFinalResults());
+        throw error;
+      });
+      results.push(...found);
+    };
+
+    const local = withLocalVolumes(objects);
+    const late = scenarios.filter(({ type }) => local && type === "primary-power-failure");
+    await run(
+      this.openLanes(objects, behavior, main),
+      scenarios.filter((each) => !late.includes(each)),
+    );
+    if (local && late.length > 0) {
+      await this.lanes?.close();
+      await run(this.openLanes(local, behavior), late);
+    }
+    return results;
+  }
+
+  /** Returns the workers of each zone. */
+  private listZones(): string[][] {
+    const { lister } = this.recorder.view.nodes;
+    const getZone = (name: string) => lister.get(name)?.metadata.labels?.[ZONE];
+    return [...Map.groupBy(this.listWorkers(), getZone).values()];
+  }
+
+  private listScenarios(workloads: readonly Workload[], behavior: Behavior, hasOldVersion = false) {
+    const zones = this.listZones();
+    const hasLargeZones = zones.length > 1 && zones.some(({ length }) => length > 1);
+    return listScenarios(workloads, behavior, { hasOldVersion, hasLargeZones });
   }
 
   private createWorkTracker({ workloads }: Copy, { requests }: Behavior): WorkTracker | undefined {
@@ -424,7 +567,6 @@ class Check {
     const changes = scenarios.filter(changesVersion);
     if (!upgrade || changes.length === 0) return [];
 
-    await this.lanes?.close();
     const patched = {
       ...upgrade,
       oldObjects: applyPatches(upgrade.oldObjects, patches),
@@ -490,6 +632,9 @@ class Check {
       config: this.input.config,
       behavior,
       workers: this.listWorkers(),
+      zones: this.listZones(),
+      supportingNamespaces: this.supportingNamespaces,
+      startNeighbor: (node) => startNeighbor(node, this.deps),
       recorder: this.recorder,
       work: this.work,
       readLog: this.deps.requests.readLog,

@@ -38,7 +38,7 @@ import {
   readInput,
 } from "./app.ts";
 import { listImages } from "./input/references.ts";
-import type { Upgrade } from "./model/upgrade.ts";
+import { K6_IMAGE } from "./plan/own-load.ts";
 
 const MAX_DEFAULT_LANES = 4;
 const DEFAULT_TIMEOUT_SECONDS = 300;
@@ -55,7 +55,9 @@ export interface CheckOptions extends CommonOptions, TemporaryClusterFlags {
   set?: string[];
   from?: string;
   fromSet?: string[];
+  with?: string[];
   request?: string[];
+  k6?: string;
   config?: string;
   scenario?: string[];
   parallel?: number;
@@ -189,10 +191,12 @@ function createCluster(
   context: Context,
   { upstream: source, loadImage, keep, allowEgress, dryRun }: CheckOptions,
   userSettings: Settings,
-  { objects, upgrade, cluster }: Adaptation & { upgrade: Upgrade | undefined },
+  { objects, supporting, upgrade, cluster, config }: Awaited<ReturnType<typeof readInput>>,
 ): Promise<TemporaryCluster> {
   const { workers, capacity, cloudZones } = cluster;
-  const deployed = [...objects, ...(upgrade?.oldObjects ?? []), ...(upgrade?.newObjects ?? [])];
+  const versions = [...(upgrade?.oldObjects ?? []), ...(upgrade?.newObjects ?? [])];
+  const images = listImages([...objects, ...supporting, ...versions]);
+  if (config.load) images.push(config.load.image ?? K6_IMAGE);
   const upstream = source ? resolveSource(source, ".") : undefined;
   const isRelease = upstream !== undefined && !isAbsolute(upstream);
   const componentImages = isRelease
@@ -213,7 +217,7 @@ function createCluster(
       upstream,
       flags: { kubeProxy: { "proxy-mode": "nftables" }, kubelet },
     },
-    images: [...(dryRun ? [] : listImages(deployed)), ...componentImages],
+    images: [...(dryRun ? [] : images), ...componentImages],
     imageArchives: loadImage,
     keep,
     allowEgress,
@@ -234,6 +238,8 @@ function buildRequest(
     source,
     helmArgs: [...values.map((file) => `--values=${file}`), ...set.map((pair) => `--set=${pair}`)],
     oldVersion: from === undefined ? undefined : { from, set: fromSet },
+    supportingPaths: options.with ?? [],
+    k6: options.k6,
     configFile: options.init ? undefined : options.config,
     requests: options.request ?? [],
     scenarios: (options.scenario ?? []).flatMap((list) => list.split(",")),

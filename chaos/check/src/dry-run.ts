@@ -12,6 +12,7 @@ import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
 import { describeRequest, describeWorkloads, findBackends } from "./model/application.ts";
 import { findEntryPoints, resolveRequest } from "./plan/entry-points.ts";
+import { describeOwnLoad } from "./plan/own-load.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
 
 /** How long the pods of Jobs may take to start after those of the workloads. */
@@ -44,7 +45,8 @@ function describePlan(
   { workloads }: Copy,
   { objects, config, upgrade, scenarios: wanted }: CheckInput,
 ): Fact[] {
-  const found = findEntryPoints(objects, workloads).found.flatMap((each) => each.slice(0, 1));
+  const entryPoints = config.load ? [] : findEntryPoints(objects, workloads).found;
+  const found = entryPoints.flatMap((each) => each.slice(0, 1));
   const given = config.requests.map((each) => resolveRequest(each, found, objects, workloads));
   const requests = given.length > 0 ? given : found;
 
@@ -53,7 +55,7 @@ function describePlan(
     .map(({ id }) => id);
   const all = listScenarios(
     workloads,
-    { requests, reached, calls: [], consumers: [] },
+    { requests, reached, calls: [], consumers: [], stores: [] },
     { hasOldVersion: !!upgrade },
   );
   const known = wanted.filter((word) =>
@@ -65,7 +67,8 @@ function describePlan(
     ["Workloads", describeWorkloads(workloads)],
     [
       "Requests",
-      requests.map(describeRequest).join(", ") || "none, because no Service serves HTTP or gRPC",
+      (config.load ? describeOwnLoad(config.load) : requests.map(describeRequest).join(", ")) ||
+        "none, because no Service serves HTTP or gRPC",
     ],
     [
       "Scenarios",
@@ -97,7 +100,9 @@ export async function runDry(
   try {
     await view.start(finished.signal);
     await deps.control.ensurePauseImage();
-    const copy = await copies.deploy(toIdleObjects(input.objects), { isExtra: false, timeoutMs });
+    const options = { isExtra: false, timeoutMs };
+    if (input.supporting.length > 0) await copies.deploy(toIdleObjects(input.supporting), options);
+    const copy = await copies.deploy(toIdleObjects(input.objects), options);
 
     const listUnready = () => copies.listPods(copy.placement).filter((pod) => !isReady(pod));
     if (!(await waitFor(clock, { ...JOB_WAIT, signal }, () => listUnready().length === 0))) {

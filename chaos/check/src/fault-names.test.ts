@@ -17,8 +17,7 @@ import { FAULTS, type FaultName, identifyFault } from "@flotilla/faults";
 import { Component, NodeStatus } from "@flotilla/rpc/control";
 import { buildCatalog } from "./explore/catalog.ts";
 import { findTargetGroups } from "./explore/targets.ts";
-import { APP_ACTIONS } from "./wizard/app.ts";
-import { compose, podFault, TARGETS } from "./wizard/compose.ts";
+import { compose, TARGETS } from "./wizard/compose.ts";
 import { complete } from "./wizard/wizard.ts";
 
 const NODES = ["cp1", "cp2", "worker1"];
@@ -103,11 +102,6 @@ test("the faults of `chaos new` keep their names through Chaos Mesh YAML", async
     for (const action of actions) {
       assertNamed(compose(await complete({ target, action }, undefined)), action);
     }
-  }
-
-  for (const action of APP_ACTIONS) {
-    const faults = podFault(action, getDuration(action), { namespaces: ["default"] });
-    assertNamed(writeExperiment("test", { faults }), action);
   }
 });
 

@@ -142,30 +142,11 @@ function exploreCommand(chaos: Command, context: Context): void {
 
 function authoringCommands(chaos: Command, context: Context): void {
   common(chaos.command("new [file]"))
-    .summary("Create an experiment file")
+    .summary("Create an experiment about the cluster's components")
     .description(
-      "Prompts for a target, a fault and expectations, then writes an experiment file. It recognizes Redis, PostgreSQL, etcd and NATS in your application, and proposes a workload for them. In scripts, pass the values as flags.",
+      "Prompts for a target, a fault and expectations, then writes an experiment file. In scripts, pass the values as flags. For your own application, `flotilla check` writes the experiments.",
     )
-    .option(
-      "--target <target>",
-      "fault target, such as etcd-leader, or app for your own application",
-    )
-    .option("--namespace <namespace>", "the namespace of your application")
-    .option("--app <name>", "the name of its Service or workload")
-    .option(
-      "--system <system>",
-      "what it runs, if that is ambiguous: redis, postgres, etcd, nats or none",
-    )
-    .option(
-      "--service <name>",
-      "the Service to which the clients of that system connect, if that is ambiguous",
-    )
-    .option(
-      "--secret <name/key>",
-      "the Secret with that system's password, if that is ambiguous, or none",
-    )
-    .option("--path <path>", "HTTP path to request, such as /")
-    .option("--gap <duration>", "longest acceptable outage for its clients")
+    .option("--target <target>", "fault target, such as etcd-leader")
     .option("--action <action>", "fault to inject, such as kill")
     .option("--for <duration>", "duration of the fault")
     .option("--load <load>", "load to generate during the experiment: writes or etcd")

@@ -36,6 +36,12 @@ export function checkCommand(program: Command, context: Context): void {
       'a request to send, such as /cart or "POST web:8080/cart"; can be repeated',
       collect,
     )
+    .option("--k6 <script>", "take the requests from k6, which runs this script in a pod")
+    .option(
+      "--with <path>",
+      "install an operator or another prerequisite first, which isn't checked; can be repeated",
+      collect,
+    )
     .option(
       "--config <file>",
       "a file with requests, limits, accepted findings, and what the manifests lack",
@@ -47,7 +53,7 @@ export function checkCommand(program: Command, context: Context): void {
     )
     .option(
       "--scenario <name>",
-      "run only this scenario or type, such as rollout-web or drain; can be repeated",
+      "run only this scenario or type, such as rollout-web or drain, or primary for those of data stores; can be repeated",
       collect,
     )
     .option(

@@ -29,6 +29,7 @@ const FLAWS: Record<string, [scenario: string, hasPatch: boolean]> = {
   "no-readiness-probe": ["rollout-web", true],
   "single-replica": ["crash-web", true],
   "replicas-on-one-node": ["power-failure", true],
+  "replicas-in-one-zone": ["zone-failure", true],
   "no-budget": ["drain", true],
   "budget-blocks-drain": ["drain", true],
   "liveness-checks-dependency": ["dependency-down", true],

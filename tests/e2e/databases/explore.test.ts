@@ -1,4 +1,4 @@
-// `flotilla chaos explore` and `flotilla chaos new` against the real Redis and PostgreSQL.
+// `flotilla chaos explore` against the real Redis.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,9 +25,15 @@ describe("experiments that nobody has written", {
       ["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"],
       { timeoutMs: TIMEOUT_MS },
     );
-    for (const image of ["redis:7.0", "postgres:15"]) {
-      await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
-    }
+    await cluster.flotilla([
+      "image",
+      "add",
+      "redis:7.0",
+      "--path",
+      rootfs,
+      "--env",
+      `PATH=${PATH}`,
+    ]);
     await deploy("redis");
   });
 
@@ -71,25 +77,5 @@ describe("experiments that nobody has written", {
     assert.match(output, LOST);
     assert.match(output, /^ {2}Reproduced in \d of \d runs?/m);
     assert.equal(readFileSync(found, "utf8").match(/templateType: \w+Chaos/g)?.length, 1, output);
-  });
-
-  test("the file that new writes for Redis finds the loss too", async () => {
-    const file = join(directory, "redis.yaml");
-    assert.match(
-      await chaos(0, "new", file, "--namespace=redis", "--app=redis"),
-      /^Recognized Redis in redis-0, redis-1, redis-2/,
-    );
-    assert.match(await chaos(1, "run", file), LOST);
-  });
-
-  test("the file that new writes for PostgreSQL passes", async () => {
-    await cluster.kubectl("delete", "namespace", "redis");
-    await deploy("postgres");
-    const file = join(directory, "postgres.yaml");
-    assert.match(
-      await chaos(0, "new", file, "--namespace=postgres", "--app=postgres"),
-      /^Recognized PostgreSQL in postgres-0/,
-    );
-    assert.match(await chaos(0, "run", file), /^PASSED/m);
   });
 });

@@ -37,6 +37,10 @@ export interface DraftInput {
   config: CheckConfig;
   /** What the check does with the objects. By default, it only installs them. */
   events?: readonly ReleaseEvent[];
+  /** What `--with` installs first, after its own adaptation. */
+  supporting?: Draft | undefined;
+  /** Whether the user wants to see a zone fail, so that each needs several workers. */
+  losesZone?: boolean;
 }
 
 /** The application while it is being adapted. Steps change it in place. */
@@ -57,11 +61,17 @@ export class Draft {
   /** The images that the check file has replaced, with their replacements. */
   readonly replacedImages = new Map<string, string>();
   /** A message for each entry of the check file that applies to nothing. */
-  readonly unusedEntries: string[] = [];
+  unusedEntries: string[] = [];
   /** What the check does with these objects. */
   readonly events: readonly ReleaseEvent[];
+  /** The objects that `--with` installs first. */
+  readonly supporting: readonly KubeObject[];
+  readonly losesZone: boolean;
 
-  constructor({ prerequisites, config, events = ["install"] }: DraftInput, env: IssueEnv) {
+  constructor(input: DraftInput, env: IssueEnv) {
+    const { prerequisites, config, events = ["install"], supporting, losesZone = false } = input;
+    this.supporting = supporting?.objects ?? [];
+    this.losesZone = losesZone;
     this.prerequisites = [...prerequisites];
     this.config = config;
     this.events = events;
@@ -84,7 +94,7 @@ export class Draft {
    */
   hasController(object: KubeObject): boolean {
     if (!object.apiVersion?.startsWith(GATEWAY_GROUP)) {
-      return findDefinition(this.objects, object) !== undefined;
+      return findDefinition([...this.objects, ...this.supporting], object) !== undefined;
     }
     return (this.objects as Gateway[]).some(({ spec }) => spec?.gatewayClassName === "flotilla");
   }

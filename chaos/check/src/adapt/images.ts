@@ -1,5 +1,5 @@
 import { defaultPullPolicy, familiarName, parseImageReference } from "@flotilla/oci/reference.ts";
-import { type Change, type Draft, listAllContainers } from "./draft.ts";
+import { type Change, type Draft, listAllContainers, replaceStrings } from "./draft.ts";
 
 /** The registries from which anybody can pull most images. */
 const PUBLIC_REGISTRIES = [
@@ -59,6 +59,17 @@ export function adaptImages(draft: Draft): void {
         draft.report(PULLED_ONCE, image);
       }
     }
+  }
+
+  // An operator takes the images of its pods from a custom resource.
+  for (const object of draft.objects.filter((each) => draft.hasController(each))) {
+    replaceStrings(object, (written, path) => {
+      const key = /^image(Name)?$/.test(path.at(-1) ?? "") ? findKey(written, images) : undefined;
+      if (!key) return written;
+      unused.delete(key);
+      draft.report(REPLACED, `${written} with ${images[key]}`);
+      return images[key];
+    });
   }
 
   for (const key of unused) draft.unusedEntries.push(`images: no container has the image ${key}`);

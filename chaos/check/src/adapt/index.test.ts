@@ -6,20 +6,28 @@ import { parseObjects } from "@flotilla/kubectl/objects/files.ts";
 import { parse } from "yaml";
 import { readConfig } from "../input/config.ts";
 import { writeCheckFile } from "./check-file.ts";
-import { adapt } from "./index.ts";
+import { adapt, adaptSupporting } from "./index.ts";
 
 const HEADER = "apiVersion: flotilla.dev/v1alpha1\nkind: Check\n";
 
-function run(documents: string[], checkFile = HEADER) {
+function run(documents: string[], checkFile = HEADER, supportingDocuments: string[] = []) {
   const source = "app.yaml";
-  const objects = parseObjects({ source, text: documents.join("\n---\n") });
+  const read = (texts: string[]) =>
+    parseObjects({ source, text: texts.join("\n---\n") }).map((object) => ({ source, object }));
+  const config = readConfig({ name: "check.yaml", text: checkFile }, []);
+  const env = { nowMs: Date.UTC(2027, 0), random: seededRandom(1) };
+  const supporting =
+    supportingDocuments.length > 0
+      ? adaptSupporting({ manifests: read(supportingDocuments), config }, env)
+      : undefined;
   const input = {
-    manifests: objects.map((object) => ({ source, object })),
+    manifests: read(documents),
     prerequisites: [],
     namespace: undefined,
-    config: readConfig({ name: "check.yaml", text: checkFile }, []),
+    config,
+    supporting,
   };
-  const adaptation = adapt(input, { nowMs: Date.UTC(2027, 0), random: seededRandom(1) });
+  const adaptation = adapt(input, env);
   const get = (kind: string, name = "web"): any =>
     adaptation.objects.find((each) => each.kind === kind && each.metadata.name === name);
   return {
@@ -350,4 +358,26 @@ test("hooks that only an upgrade runs are skipped, and remembered", () => {
     ["both"],
   );
   assert.deepEqual(upgradeHooks, ["Job both", "Job later"]);
+});
+
+test("an operator of --with keeps its custom resources, gets its image, and stays off the workers", () => {
+  const names = "names: {kind: Db, plural: dbs}, scope: Namespaced, versions: []";
+  const operator = [
+    object(
+      "apiextensions.k8s.io/v1 CustomResourceDefinition",
+      "dbs.a.io",
+      `spec: {group: a.io, ${names}}`,
+    ),
+    deployment({ name: "operator" }),
+  ];
+  const application = [object("a.io/v1 Db", "db", "spec: {image: db}")];
+  const { get, supporting } = run(
+    application,
+    `${HEADER}images: {web: operator, db: ours}`,
+    operator,
+  );
+
+  assert.equal(get("Db", "db").spec.image, "ours");
+  assert.match(JSON.stringify(supporting), /"image":"operator".*"nodeSelector":{"node-role/);
+  assert.equal(run(application).get("Db", "db"), undefined);
 });

@@ -1,6 +1,7 @@
 // The adaptation makes production's manifests run in a temporary cluster. It is pure, and records
 // every difference from the manifests, with what that means for the verdict.
 import type { IssueEnv } from "@flotilla/pki";
+import { listNamespaces } from "../copies/relocate.ts";
 import type { Manifest } from "../input/manifests.ts";
 import { provideClasses } from "./classes.ts";
 import { skipCustomResources } from "./custom-resources.ts";
@@ -8,6 +9,7 @@ import { Draft, type DraftInput, type Substitution } from "./draft.ts";
 import { linkConvertedWorkloads } from "./foreign-workloads.ts";
 import { selectHooks } from "./hooks.ts";
 import { adaptImages } from "./images.ts";
+import { merge } from "./merge.ts";
 import { planNodes } from "./nodes.ts";
 import { normalize } from "./normalize.ts";
 import { limitReplicas, startScaledDown } from "./replicas.ts";
@@ -15,6 +17,7 @@ import { adaptRoutes } from "./routes.ts";
 import { provideAccounts, provideValues } from "./secrets.ts";
 import { addStandIns } from "./stand-ins.ts";
 import { adaptStorage } from "./storage.ts";
+import { shelterPods } from "./supporting.ts";
 
 /** The steps after `normalize`, in order. */
 const STEPS: readonly ((draft: Draft) => void)[] = [
@@ -40,6 +43,7 @@ export type Adaptation = Pick<
   Draft,
   | "objects"
   | "prerequisites"
+  | "supporting"
   | "cluster"
   | "missing"
   | "substitutions"
@@ -61,6 +65,34 @@ export function adaptVersion(input: AdaptationInput, env: IssueEnv): Draft {
   const draft = new Draft(input, env);
   normalize(input.manifests, input.namespace, draft);
   for (const step of STEPS) step(draft);
+
+  const { supporting } = input;
+  if (!supporting) return draft;
+  const own = listNamespaces(draft.objects).filter((name) => name !== "default");
+  const shared = listNamespaces(supporting.objects).find((name) => own.includes(name));
+  if (shared) {
+    throw new Error(
+      `--with: the application uses the namespace ${shared} too. Add those objects to its manifests`,
+    );
+  }
+  merge(draft, supporting);
+  draft.unusedEntries = draft.unusedEntries.filter((entry) =>
+    supporting.unusedEntries.includes(entry),
+  );
+  return draft;
+}
+
+/**
+ * Adapts what `--with` installs.
+ * @throws Error if an object is invalid
+ */
+export function adaptSupporting(
+  { manifests, config }: Pick<AdaptationInput, "manifests" | "config">,
+  env: IssueEnv,
+): Draft {
+  const own = { manifests, namespace: undefined, prerequisites: [] };
+  const draft = adaptVersion({ ...own, config: { ...config, standIns: [] } }, env);
+  shelterPods(draft);
   return draft;
 }
 

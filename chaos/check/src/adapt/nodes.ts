@@ -10,10 +10,9 @@ import {
 import { getOrInsert } from "@flotilla/base";
 import { describeObject } from "../copies/relocate.ts";
 import { MAX_WORKERS } from "../input/config.ts";
+import { HOSTNAME, ZONE } from "../model/application.ts";
 import type { Change, Draft, Template } from "./draft.ts";
 
-const HOSTNAME = "kubernetes.io/hostname";
-const ZONE = "topology.kubernetes.io/zone";
 const WORKER = "flotilla.dev/worker";
 const MIN_WORKERS = 3;
 const USUAL_ZONES = 3;
@@ -201,10 +200,10 @@ function countWorkers(templates: readonly Template[], zones: number, draft: Draf
   const { cluster, config } = draft;
   if (config.workers) return config.workers;
 
-  // A disk can only move to another node of its zone.
-  const forDisks = zones * (cluster.cloudZones ? 2 : 1);
+  // A disk can only move to another node of its zone, and a zone with one node is only a node.
+  const forZones = zones * (cluster.cloudZones || draft.losesZone ? 2 : 1);
   const forPods = countDomains(templates, (key) => key !== ZONE);
-  const count = Math.min(MAX_WORKERS, Math.max(MIN_WORKERS, forDisks, forPods));
+  const count = Math.min(MAX_WORKERS, Math.max(MIN_WORKERS, forZones, forPods));
   if (count > MIN_WORKERS) draft.report(MORE_WORKERS, `${count} in all`);
   return count;
 }
@@ -267,7 +266,7 @@ export function planNodes(draft: Draft): void {
   planCapacity(templates, draft);
 
   const keys = new Set(templates.flatMap(({ spec }) => listTopologyKeys(spec)));
-  const hasZones = labels.zones !== undefined || keys.has(ZONE);
+  const hasZones = labels.zones !== undefined || keys.has(ZONE) || draft.losesZone;
   const zones = labels.zones ?? (hasZones ? makeUpZones(templates) : ["zone-a"]);
   const count = countWorkers(templates, zones.length, draft);
   cluster.cloudZones &&= zones;

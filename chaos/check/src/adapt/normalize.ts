@@ -58,7 +58,7 @@ export function normalize(
     }
 
     upgradeVersion(object, draft);
-    if (!findDefinition(written, object)) convertWorkload(object, draft);
+    if (!findDefinition([...written, ...draft.supporting], object)) convertWorkload(object, draft);
     dropUnreadableValues(object);
 
     const { decoded, unknownFields } = decodeObject(object, findBuiltIn(object), source);
@@ -71,7 +71,7 @@ export function normalize(
   const fallback = namespace ?? chooseNamespace(objects, draft);
   for (const object of objects) {
     const { metadata, kind = "" } = object;
-    if (isNamespaced(object, [...objects, ...draft.prerequisites])) {
+    if (isNamespaced(object, [...objects, ...draft.prerequisites, ...draft.supporting])) {
       metadata.namespace ||= fallback;
     } else {
       delete metadata.namespace;

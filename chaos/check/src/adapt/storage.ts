@@ -1,11 +1,19 @@
 // Gives claims the disks of the simulated cloud, which attach to one node at a time as real ones do.
 // A local volume would hide that, by keeping all of its pods on one node.
-import type { PersistentVolume, PersistentVolumeClaim, StatefulSet, Volume } from "@flotilla/api";
+import type {
+  KubeObject,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  StatefulSet,
+  Volume,
+} from "@flotilla/api";
 import { describeObject } from "../copies/relocate.ts";
 import { REPLACED_VOLUME_ANNOTATION } from "../model/application.ts";
 import { type Change, type Draft, replaceStrings, type Template } from "./draft.ts";
 
 const DISK_CLASS = "cloud-disk";
+const NODE_CLASS = "standard";
+const CLASS_FIELD = /^storageClass(Name)?$/;
 const LOCAL_CLASS = /local|hostpath|lvm/i;
 /** The types of volumes that work without anything outside of the cluster. */
 const PORTABLE_VOLUMES = [
@@ -88,7 +96,7 @@ function provideVolume(
   // Each pod has its own claim from a template, whatever its access mode allows.
   if (isShared(spec)) spec.accessModes = ["ReadWriteOnce"];
 
-  spec.storageClassName = staysOnNode ? "standard" : DISK_CLASS;
+  spec.storageClassName = staysOnNode ? NODE_CLASS : DISK_CLASS;
   draft.report(staysOnNode ? ON_NODE : ON_DISK, subject);
   if (!staysOnNode) draft.cluster.cloudZones = [];
 }
@@ -165,10 +173,25 @@ export function adaptStorage(draft: Draft): void {
   // Operators take the class of their claims from a custom resource.
   for (const object of draft.objects.filter((each) => draft.hasController(each))) {
     replaceStrings(object, (text, path) => {
-      if (!/^storageClass(Name)?$/.test(path.at(-1) ?? "")) return text;
+      if (!CLASS_FIELD.test(path.at(-1) ?? "")) return text;
       draft.report(ON_DISK, `the claims of ${describeObject(object)}`);
       draft.cluster.cloudZones = [];
       return DISK_CLASS;
     });
   }
+}
+
+/**
+ * Returns adapted objects with local volumes in place of the cloud's disks, or undefined if they use
+ * none. Only a local volume loses its unsynced writes in a power failure.
+ */
+export function withLocalVolumes(objects: readonly KubeObject[]): KubeObject[] | undefined {
+  const copies = structuredClone([...objects]);
+  let hasChanged = false;
+  replaceStrings(copies, (text, path) => {
+    if (text !== DISK_CLASS || !CLASS_FIELD.test(path.at(-1) ?? "")) return text;
+    hasChanged = true;
+    return NODE_CLASS;
+  });
+  return hasChanged ? copies : undefined;
 }

@@ -1,25 +1,25 @@
 // Adapts both versions of an upgrade, so that they only differ where their manifests do.
 import { isDeepStrictEqual } from "node:util";
-import {
-  type ConfigMap,
-  type KubeObject,
-  type PersistentVolumeClaim,
-  quantityValue,
-  type Secret,
-  type StatefulSet,
+import type {
+  ConfigMap,
+  KubeObject,
+  PersistentVolumeClaim,
+  Secret,
+  StatefulSet,
 } from "@flotilla/api";
 import type { IssueEnv } from "@flotilla/pki";
 import { describeObject, isSameObject } from "../copies/relocate.ts";
 import type { Manifest } from "../input/manifests.ts";
 import type { UpgradeManifests } from "../input/versions.ts";
 import type { ReleaseEvent, Upgrade } from "../model/upgrade.ts";
-import type { Change, ClusterPlan, Draft } from "./draft.ts";
+import type { Change, Draft } from "./draft.ts";
 import {
   type Adaptation,
   type AdaptationInput,
   adaptVersion,
   requireUsedEntries,
 } from "./index.ts";
+import { merge } from "./merge.ts";
 
 const KEPT: Change = {
   action: "Kept the values that the chart generates for",
@@ -156,37 +156,6 @@ function listGaps({ old, installed, upgraded }: Drafts): string[] {
     );
   }
   return gaps;
-}
-
-/** Extends the plan of the new version's cluster by what the old version needs. */
-function extendCluster(plan: ClusterPlan, old: ClusterPlan): void {
-  for (const [i, labels] of old.workers.entries()) {
-    plan.workers[i] = { ...labels, ...plan.workers[i] };
-  }
-  for (const [resource, quantity] of Object.entries(old.capacity)) {
-    const own = plan.capacity[resource];
-    const isLarger = own === undefined || quantityValue(quantity) > quantityValue(own);
-    if (isLarger) plan.capacity[resource] = quantity;
-  }
-  if (old.cloudZones) plan.cloudZones ??= old.cloudZones;
-}
-
-/** Adds what the old version needs and lacks to the draft of the new version's installation. */
-function merge(installed: Draft, other: Draft): void {
-  extendCluster(installed.cluster, other.cluster);
-  for (const object of other.prerequisites) {
-    const isKnown = installed.prerequisites.some((each) => isSameObject(object, each));
-    if (!isKnown) installed.prerequisites.push(object);
-  }
-  for (const { subjects, ...change } of other.substitutions) {
-    for (const subject of subjects) installed.report(change, subject);
-  }
-  for (const field of ["variables", "secrets", "configMaps", "images"] as const) {
-    Object.assign(installed.missing[field], {
-      ...other.missing[field],
-      ...installed.missing[field],
-    });
-  }
 }
 
 /**

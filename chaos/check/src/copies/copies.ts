@@ -10,6 +10,7 @@ import {
   type ResourceType,
   type Stored,
 } from "@flotilla/api";
+import { GATEWAY_GROUP } from "@flotilla/api/gateway-api.ts";
 import { type Clock, errorMessage, retry, sleep, waitFor } from "@flotilla/base";
 import { findWorkload, nameList } from "@flotilla/chaos-experiment";
 import { findServedKind, isReady, unreadyPod } from "@flotilla/chaos-runner";
@@ -17,16 +18,19 @@ import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import {
   findOwner,
+  isClientPod,
   isPlacedAs,
   type Placement,
   STAND_IN_LABEL,
   type Workload,
 } from "../model/application.ts";
 import { compareHooks, findInstallPhase, isSkipped } from "./hooks.ts";
-import { describeObject, listNamespaces, relocate } from "./relocate.ts";
+import { findOperatorWork, QUIET_MS } from "./operators.ts";
+import { describeObject, findSchema, listNamespaces, relocate } from "./relocate.ts";
 import { readWorkloads } from "./workloads.ts";
 
 const POLL_INTERVAL_MS = 250;
+const OPERATOR_POLL_INTERVAL_MS = 1000;
 /** A timeout is not an error here, since a finalizer may never be removed. */
 const REMOVAL_WAIT = { timeoutMs: 90_000, intervalMs: POLL_INTERVAL_MS };
 /** How long to wait for a new CustomResourceDefinition, or for a namespace's ServiceAccount. */
@@ -106,6 +110,7 @@ export class Copies {
     const placement = await this.place(objects, isExtra);
     try {
       await this.createAll(objects, placement, timeoutMs);
+      await this.waitForOperators(relocate(objects, placement), placement, timeoutMs);
     } catch (error) {
       if (!this.deps.signal.aborted && !(error instanceof NotReadyError)) {
         await this.remove(placement);
@@ -168,7 +173,9 @@ export class Copies {
 
   listPods({ namespaces }: Placement): Stored<Pod>[] {
     const own = new Set(namespaces.values());
-    return this.deps.listPods().filter(({ metadata }) => own.has(metadata.namespace));
+    return this.deps
+      .listPods()
+      .filter((pod) => own.has(pod.metadata.namespace) && !isClientPod(pod));
   }
 
   private async place(objects: readonly KubeObject[], isExtra: boolean): Promise<Placement> {
@@ -280,7 +287,10 @@ export class Copies {
     if (namespace) {
       const { resourceVersion, uid, managedFields, ownerReferences, ...metadata } = object.metadata;
       const body = { ...object, metadata };
-      const isRetriable = (error: unknown) => type.kind === "Pod" && isApiError(error, "Forbidden");
+      // A namespace's ServiceAccount and an operator's webhook need a moment.
+      const isRetriable = (error: unknown) =>
+        (type.kind === "Pod" && isApiError(error, "Forbidden")) ||
+        errorMessage(error).includes("failed calling webhook");
       // Server-side apply would reject what `kubectl apply` and Helm accept, such as a variable
       // that is set twice.
       await retry(clock, { ...CREATE_RETRY, isRetriable }, () => api.create(type, body)).catch(
@@ -306,6 +316,59 @@ export class Copies {
   ): Promise<void> {
     const { metadata } = await this.deps.api.create(type, object);
     this.created.add({ placement, type, name: metadata.name });
+  }
+
+  /**
+   * Waits until the operators of a copy's custom resources have created all of their pods.
+   * @throws NotReadyError
+   */
+  private async waitForOperators(
+    objects: readonly KubeObject[],
+    placement: Placement,
+    timeoutMs: number,
+  ): Promise<void> {
+    const { api, clock, signal } = this.deps;
+    const custom = objects.filter(
+      (object) => !findSchema(object) && !object.apiVersion?.startsWith(GATEWAY_GROUP),
+    );
+    if (custom.length === 0) return;
+
+    const read = async (object: KubeObject) => {
+      const { name = "", namespace } = object.metadata;
+      return (
+        (await api.get(await this.findType(object), name, { namespace }).catch(ignoreNotFound)) ??
+        object
+      );
+    };
+    const ownJobs = objects
+      .filter(({ kind }) => kind === "Job")
+      .map(({ metadata }) => metadata.name);
+    const isNotOfOwnJob = ({ metadata }: Pod) =>
+      !ownJobs.includes(metadata.labels?.["job-name"] ?? "");
+    const seen = new Set<string>();
+    let changedMs = clock.monotonic();
+    let progressedMs = changedMs;
+    let work: string | undefined;
+    const polling = { timeoutMs, intervalMs: OPERATOR_POLL_INTERVAL_MS, signal };
+    const end = await waitFor(clock, polling, async () => {
+      const nowMs = clock.monotonic();
+      const pods = this.listPods(placement);
+      const states = pods.map((pod) => `${pod.metadata.uid} ${isReady(pod)}`);
+      if (states.some((state) => !seen.has(state))) changedMs = nowMs;
+      for (const state of states) seen.add(state);
+      if (!pods.some(isStuck)) progressedMs = nowMs;
+
+      const workloads = (await this.listWorkloads(placement)).map(({ object }) => object);
+      work = findOperatorWork(
+        await Promise.all(custom.map(read)),
+        pods.filter(isNotOfOwnJob),
+        workloads,
+      );
+      if (nowMs - progressedMs > STUCK_MS) return "stuck";
+      return !work && nowMs - changedMs > QUIET_MS ? "done" : undefined;
+    });
+    signal.throwIfAborted();
+    if (end !== "done" && work) throw new NotReadyError(work, placement);
   }
 
   private async waitUntilReady(placement: Placement, timeoutMs: number): Promise<Copy> {

@@ -177,7 +177,7 @@ export const readinessChecksDependency = defineDiagnosis({
       const fromMs = startMs + TOLERANCE_MS;
       // Requests to other entry points succeed anyway. At least one kind reaches this workload.
       const own = load.filter(({ backend }) => findBackends([workload], backend).length > 0);
-      const perSecond = (baseline.perSecond * Math.max(1, own.length)) / load.length;
+      const perSecond = (baseline.perSecond * Math.max(1, own.length)) / Math.max(1, load.length);
       const sent = (perSecond * (unreadyMs - fromMs)) / 1000;
       const before = evidence.failures.filter(
         (failure) => fromMs <= failure.startMs && failure.startMs < unreadyMs,

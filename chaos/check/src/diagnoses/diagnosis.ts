@@ -1,6 +1,7 @@
 import type { KubeObject } from "@flotilla/api";
-import type { LogEntry, Problem, Sample } from "@flotilla/chaos-runner";
+import type { ClientWorkloadResult, LogEntry, Problem, Sample } from "@flotilla/chaos-runner";
 import type { Behavior, Request, Workload } from "../model/application.ts";
+import type { DataStore } from "../model/data-store.ts";
 import type { ConnectionRecord, PodRecord, WorkRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
 import type { ReleaseRecord } from "../model/upgrade.ts";
@@ -21,8 +22,12 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached" | "consumer
   faultEndMs: number;
   /** When the run ended. */
   endMs: number;
-  /** The node that has lost power. */
-  lostNode: string | undefined;
+  /** The nodes that have lost power or lacked CPU, unless a primary's role has chosen them. */
+  nodes: readonly string[];
+  /** The data store whose primary the scenario hits. */
+  store: DataStore | undefined;
+  /** The history of the writes to it, or that of the user's own client. */
+  writes: ClientWorkloadResult | undefined;
   /** What the upgrade or the rollback has done, if the scenario is one. */
   release: ObservedRelease | undefined;
   /** What has become of the acknowledged jobs, if the check file has `processed`. */

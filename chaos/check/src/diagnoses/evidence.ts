@@ -2,7 +2,7 @@
 import type { Sample } from "@flotilla/chaos-runner";
 import { classifyFailure, listContainers, type Workload } from "../model/application.ts";
 import type { ConnectionRecord, ContainerExit, Period, PodRecord } from "../model/records.ts";
-import { changesVersion } from "../model/scenario.ts";
+import { changesVersion, cutsPower } from "../model/scenario.ts";
 import { findErrorLine } from "../observe/exit-logs.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
 import { getSleepSeconds } from "./patches.ts";
@@ -29,6 +29,9 @@ export const isReadyAt = ({ readyPeriods }: PodRecord, atMs: number): boolean =>
 
 export const isTerminatingAt = ({ termination }: PodRecord, atMs: number): boolean =>
   termination !== undefined && termination.sinceMs <= atMs + TOLERANCE_MS;
+
+export const hasLostPower = ({ scenario, nodes }: Evidence, { node = "" }: PodRecord): boolean =>
+  cutsPower(scenario) && nodes.includes(node);
 
 export const findTarget = ({ workloads, scenario }: Evidence): ObservedWorkload | undefined =>
   workloads.find(({ id }) => id === scenario.target);

@@ -456,7 +456,7 @@ describe("outages", () => {
       createPod("web-2", { ...(otherNode === "worker1" && lost), node: otherNode }),
     ];
     const podSpec = { nodeSelector: { "kubernetes.io/hostname": "worker1", disk: "ssd" } };
-    const fields = { lostNode: "worker1", faultEndMs: 62_000, endMs: 70_000 };
+    const fields = { nodes: ["worker1"], faultEndMs: 62_000, endMs: 70_000 };
     return createEvidence(
       "power-failure",
       undefined,
@@ -637,9 +637,42 @@ describe("dependencies", () => {
       createWorkload("api", { pods: [server] }),
     ];
     const connections = [BEFORE_MS, 12_000].map((atMs) => connect(server, atMs, { client }));
-    const fields = { connections, lostNode: "worker1", faultEndMs: 62_000, endMs: 70_000 };
+    const fields = { connections, nodes: ["worker1"], faultEndMs: 62_000, endMs: 70_000 };
     const evidence = createEvidence("power-failure", undefined, workloads, fields);
     diagnoseOne(evidence, failBetween(0, 50_000, "HTTP 504"), "undetected-node-failure");
+  });
+
+  test("replicas that are all in a lost zone should be spread over zones", () => {
+    const nodes = ["worker1", "worker4"];
+    const pods = nodes.map((node) =>
+      createPod(`web-${node}`, { node, ready: [[BEFORE_MS, 50_000]] }),
+    );
+    const evidence = createEvidence("zone-failure", undefined, [createWorkload("web", { pods })], {
+      nodes,
+    });
+    const { pod } = diagnoseOne(evidence, failBetween(0, 40_000), "replicas-in-one-zone");
+    assert.equal(pod.topologySpreadConstraints?.[0]?.topologyKey, "topology.kubernetes.io/zone");
+  });
+
+  test("a pod that fails next to a noisy neighbor gets a CPU request within its limit", () => {
+    const container = { resources: { limits: { cpu: "100m" }, requests: { cpu: "1m" } } };
+    const workloads = [
+      createWorkload("web", { container, pods: [createPod("web-1", { node: "worker1" })] }),
+    ];
+    const evidence = createEvidence("cpu-starvation", undefined, workloads, { nodes: ["worker1"] });
+    assert.deepEqual(summarize(evidence, []), []);
+    const cause = diagnoseOne(evidence, failBetween(1000, 5000), "starved-of-cpu");
+    assert.equal(cause.container.resources?.requests?.["cpu"], "100m");
+  });
+
+  test("failures at the memory limit are only unavoidable while it is reached", () => {
+    const evidence = createEvidence("memory-limit", "web", [
+      createWorkload("web", { pods: [createPod("web-1")] }),
+    ]);
+    assert.deepEqual(summarize(evidence, [fail(1000), fail(20_000)]), [
+      "out-of-memory 1",
+      "unknown 1",
+    ]);
   });
 
   test("requests that hang with a slow dependency need a timeout", () => {

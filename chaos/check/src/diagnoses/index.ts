@@ -6,6 +6,7 @@ import {
   unschedulable,
   volumeAttachedElsewhere,
 } from "./blocked.ts";
+import { lostWrites, twoPrimaries, writesDontResume, wrongData } from "./data.ts";
 import {
   dependencyUnavailable,
   exitsWithoutDependency,
@@ -18,6 +19,7 @@ import type { Evidence, Explanation } from "./diagnosis.ts";
 import { noFailover } from "./failover.ts";
 import {
   noBudget,
+  replicasInOneZone,
   replicasOnOneNode,
   rolloutStrategy,
   singleReplica,
@@ -26,6 +28,7 @@ import {
   undetectedNode,
 } from "./outages.ts";
 import { connectionLeak, noReconnection, noRecovery, slowReconnection } from "./reconnection.ts";
+import { outOfMemory, starvedOfCpu } from "./resources.ts";
 import { crashLoop, livenessKillsStartup, startupDeadlock, startupHangs } from "./restarts.ts";
 import { sessionsLost } from "./sessions.ts";
 import {
@@ -83,8 +86,13 @@ const DIAGNOSES = [
   crashLosesJobs,
   lostJobs,
   duplicatedJobs,
+  lostWrites,
+  twoPrimaries,
+  wrongData,
+  writesDontResume,
   sessionsLost,
   webSocketsCut,
+  starvedOfCpu,
 
   ...BETWEEN_VERSIONS,
 
@@ -113,12 +121,14 @@ const DIAGNOSES = [
   rolloutStrategy,
   singleReplica,
   replicasOnOneNode,
+  replicasInOneZone,
   noBudget,
   undetectedNode,
 
   unreadyPodsPublished,
   noReadinessProbe,
   undetectedCrash,
+  outOfMemory,
   versionSkew,
   noFailover,
   startupDisruptsOthers,

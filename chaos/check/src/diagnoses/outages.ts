@@ -1,6 +1,7 @@
 // Times in which a workload had no pod that could serve.
 import { matchesLabelSelector } from "@flotilla/api";
 import type { Sample } from "@flotilla/chaos-runner";
+import { HOSTNAME, ZONE } from "../model/application.ts";
 import type { Period, PodRecord } from "../model/records.ts";
 import {
   defineDiagnosis,
@@ -12,6 +13,7 @@ import {
 import {
   findTarget,
   formatSeconds,
+  hasLostPower,
   isReadyAt,
   isRollout,
   PROXY_SYNC_MS,
@@ -27,11 +29,9 @@ import {
   REPLICA_CAVEAT,
 } from "./patches.ts";
 
-const HOSTNAME = "kubernetes.io/hostname";
-
-/** Returns the pod whose container a crash has killed. */
+/** Returns the pod whose container the scenario has killed, directly or through its memory limit. */
 function findCrashedPod(evidence: Evidence): PodRecord | undefined {
-  if (evidence.scenario.type !== "crash") return undefined;
+  if (!["crash", "memory-limit"].includes(evidence.scenario.type)) return undefined;
   return findTarget(evidence)?.pods.find(({ exits }) =>
     exits.some(({ atMs }) => atMs >= evidence.startMs),
   );
@@ -42,8 +42,8 @@ function findCrashedPod(evidence: Evidence): PodRecord | undefined {
  * notices.
  */
 function listServingPeriods(evidence: Evidence, pod: PodRecord): Period[] {
-  const { startMs, lostNode } = evidence;
-  const hasDied = pod === findCrashedPod(evidence) || (lostNode && pod.node === lostNode);
+  const { startMs } = evidence;
+  const hasDied = pod === findCrashedPod(evidence) || hasLostPower(evidence, pod);
   return pod.readyPeriods.map(({ fromMs, toMs }) =>
     hasDied && fromMs < startMs ? { fromMs, toMs: Math.min(toMs, startMs) } : { fromMs, toMs },
   );
@@ -162,29 +162,53 @@ export const singleReplica = defineDiagnosis({
     }),
 });
 
+const hasLostAll = (evidence: Evidence, { pods }: ObservedWorkload): boolean =>
+  pods
+    .filter((pod) => isReadyAt(pod, evidence.startMs))
+    .every((pod) => hasLostPower(evidence, pod));
+
 export const replicasOnOneNode = defineDiagnosis({
   name: "replicas-on-one-node",
   explain: (evidence, failures) =>
     explainOutages(evidence, failures, ({ workload, text }) => {
-      const { lostNode, startMs } = evidence;
-      const pods = workload.pods.filter((pod) => isReadyAt(pod, startMs));
-      if (!lostNode || pods.some(({ node }) => node !== lostNode)) return undefined;
+      if (evidence.scenario.type !== "power-failure" || !hasLostAll(evidence, workload)) {
+        return undefined;
+      }
 
-      const cause = `${text}, because all of its replicas ran on ${lostNode}`;
+      const cause = `${text}, because all of its replicas ran on ${evidence.nodes.join()}`;
       if (workload.kind === "Deployment" && hasClaims(workload)) {
         return { text: cause, advice: "Give each replica its own volume, or use shared storage." };
       }
       const hypothesis = {
         change: "a topology spread constraint",
         advice: "Spread them over the nodes with a topology spread constraint.",
-        patches: [patchPods(workload, spreadOverNodes(workload))],
+        patches: [patchPods(workload, spreadOver(HOSTNAME, workload))],
       };
       return { text: cause, hypotheses: [hypothesis] };
     }),
 });
 
-/** Returns a patch of the pod spec. It also removes what keeps the pods on one node. */
-function spreadOverNodes({ kind, object: { spec } }: ObservedWorkload): object {
+export const replicasInOneZone = defineDiagnosis({
+  name: "replicas-in-one-zone",
+  explain: (evidence, failures) =>
+    explainOutages(evidence, failures, ({ workload, text }) => {
+      if (evidence.scenario.type !== "zone-failure" || !hasLostAll(evidence, workload)) {
+        return undefined;
+      }
+      const hypothesis = {
+        change: "a topology spread constraint for zones",
+        advice: "Spread them over the zones with a topology spread constraint.",
+        patches: [patchPods(workload, spreadOver(ZONE, workload))],
+      };
+      return {
+        text: `${text}, because all of its replicas ran in the zone of ${evidence.nodes.join(" and ")}`,
+        hypotheses: [hypothesis],
+      };
+    }),
+});
+
+/** Returns a patch of the pod spec. It also removes what keeps the pods on one node or in one zone. */
+function spreadOver(key: string, { kind, object: { spec } }: ObservedWorkload): object {
   const { nodeName, nodeSelector, affinity } = spec.template.spec ?? {};
   const terms = [
     ...(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
@@ -193,10 +217,11 @@ function spreadOverNodes({ kind, object: { spec } }: ObservedWorkload): object {
     ),
   ];
   const attractsItself = ({ topologyKey, labelSelector }: (typeof terms)[number]) =>
-    topologyKey === HOSTNAME && matchesLabelSelector(labelSelector, spec.template.metadata?.labels);
+    [HOSTNAME, key].includes(topologyKey) &&
+    matchesLabelSelector(labelSelector, spec.template.metadata?.labels);
 
   const constraint = {
-    topologyKey: HOSTNAME,
+    topologyKey: key,
     maxSkew: 1,
     whenUnsatisfiable: "DoNotSchedule",
     nodeTaintsPolicy: "Honor",
@@ -235,16 +260,17 @@ export const noBudget = defineDiagnosis({
 export const undetectedNode = defineDiagnosis({
   name: "undetected-node-failure",
   isUnavoidable: true,
-  explain({ workloads, lostNode, startMs, faultEndMs }, all) {
+  explain(evidence, all) {
+    const { workloads, nodes, startMs, faultEndMs } = evidence;
     const unreadyMs = workloads
-      .flatMap(({ pods }) => pods.filter(({ node }) => lostNode && node === lostNode))
+      .flatMap(({ pods }) => pods.filter((pod) => hasLostPower(evidence, pod)))
       .flatMap(({ readyPeriods }) => readyPeriods.filter(({ fromMs }) => fromMs < startMs))
       .map(({ toMs }) => Math.min(toMs, faultEndMs));
     if (unreadyMs.length === 0) return [];
 
     const detectedMs = Math.max(...unreadyMs);
     const failures = selectOverlapping(all, { fromMs: startMs, toMs: detectedMs + PROXY_SYNC_MS });
-    const text = `they were sent in the ${formatSeconds(detectedMs - startMs)} in which the pods on ${lostNode} still counted as ready`;
+    const text = `they were sent in the ${formatSeconds(detectedMs - startMs)} in which the pods on ${nodes.join(" and ")} still counted as ready`;
     return failures.length > 0 ? [{ failures, text }] : [];
   },
 });
@@ -257,10 +283,11 @@ export const undetectedNode = defineDiagnosis({
 export const staleConntrackEntry = defineDiagnosis({
   name: "stale-conntrack-entry",
   isUnavoidable: true,
-  explain({ connections, lostNode, startMs, hasRecovered }, all) {
+  explain(evidence, all) {
+    const { connections, startMs, hasRecovered } = evidence;
     const attempts = connections.filter(
       ({ client, server, isToService, isAccepted, end }) =>
-        client && lostNode && server.node === lostNode && isToService && !isAccepted && !end,
+        client && hasLostPower(evidence, server) && isToService && !isAccepted && !end,
     );
     const [first] = attempts;
     const failures = all.filter((failure) => failure.startMs > startMs);

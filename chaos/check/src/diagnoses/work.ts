@@ -2,7 +2,7 @@
 import type { PodRecord, WorkRecord } from "../model/records.ts";
 import { isGraceful } from "../model/scenario.ts";
 import { defineDiagnosis, type Evidence, type ObservedWorkload } from "./diagnosis.ts";
-import { describeExit, formatSeconds, getShutdown } from "./evidence.ts";
+import { describeExit, formatSeconds, getShutdown, hasLostPower } from "./evidence.ts";
 import { extendGrace } from "./patches.ts";
 
 const KILLED = 137;
@@ -11,13 +11,12 @@ const describeLoss = ({ lost, acknowledged, timeoutMs }: WorkRecord): string =>
   `${lost.length} of ${acknowledged} acknowledged jobs were lost (still not done after ${formatSeconds(timeoutMs)} without progress)`;
 
 /** Returns the pods of a workload that have stopped or lost a container during the scenario. */
-const listInterrupted = (
-  { pods }: ObservedWorkload,
-  { startMs, lostNode }: Evidence,
-): PodRecord[] =>
+const listInterrupted = ({ pods }: ObservedWorkload, evidence: Evidence): PodRecord[] =>
   pods.filter(
-    ({ termination, exits, node }) =>
-      termination || exits.some(({ atMs }) => atMs >= startMs) || (lostNode && node === lostNode),
+    (pod) =>
+      pod.termination ||
+      pod.exits.some(({ atMs }) => atMs >= evidence.startMs) ||
+      hasLostPower(evidence, pod),
   );
 
 /**

@@ -1,7 +1,9 @@
 // The optional file of `flotilla check`. docs/reference/check-file.md derives from it.
+import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseFile, port, text } from "@flotilla/api/custom/file-format.ts";
 import {
+  CONTAINER_LOAD,
   duration,
   durationToMs,
   HTTP_METHODS,
@@ -9,10 +11,13 @@ import {
   listConflicts,
   SESSION,
   urlPath,
+  WORKLOAD,
 } from "@flotilla/chaos-experiment";
 import { hasId } from "@flotilla/chaos-runner";
 import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
+import { K6_IMAGE } from "../plan/own-load.ts";
+import { SYSTEM_NAMES } from "../stores/systems/system.ts";
 
 export const MAX_REQUESTS = 5;
 export const MAX_WORKERS = 8;
@@ -108,6 +113,44 @@ const processed = z
   })
   .refine(({ request, exec }) => !request !== !exec, "must have either `request` or `exec`");
 
+/** Unquoted numbers and booleans are accepted, since values are mostly ports and switches. */
+const values = z.record(
+  z.string(),
+  z.union([z.string(), z.number(), z.boolean()]).transform(String),
+);
+
+const load = z.strictObject({
+  ...CONTAINER_LOAD.pick({ k6: true, command: true, files: true }).shape,
+  model: WORKLOAD.shape.model
+    .unwrap()
+    .optional()
+    .describe(
+      "Runs `command` once instead, as a client of this data type that speaks the [workload protocol](../guides/workloads.md#your-own-client). Its history is checked for lost writes.",
+    ),
+  image: text
+    .optional()
+    .describe(
+      `The image, which needs \`sh\` and \`sleep\`. For \`k6\`, it defaults to \`${K6_IMAGE}\`.`,
+    ),
+  env: values.default({}).describe("Environment variables. Reports don't contain their values."),
+});
+
+const dataStore = z.strictObject({
+  workload: text.describe("A workload that runs its servers."),
+  type: z
+    .enum(SYSTEM_NAMES)
+    .optional()
+    .describe("What it runs, if neither its image nor its command shows that."),
+  service: text.optional().describe("The Service through which the application writes to it."),
+  password: z
+    .strictObject({
+      name: text.describe("The Secret's name."),
+      key: text.describe("The key."),
+    })
+    .optional()
+    .describe("The key of a Secret that has the password, or the token of NATS."),
+});
+
 const limits = z.strictObject({
   timeout: between("1s", "20s").default("5s").describe("The time after which a request fails."),
   recovery: between("5s", "10m")
@@ -131,12 +174,6 @@ const accepted = z.strictObject({
   workload: text.optional().describe("The workload that has it. Defaults to all."),
   reason: text.describe("Why it is acceptable. Reports show this."),
 });
-
-/** Unquoted numbers and booleans are accepted, since values are mostly ports and switches. */
-const values = z.record(
-  z.string(),
-  z.union([z.string(), z.number(), z.boolean()]).transform(String),
-);
 
 const standIn = z.strictObject({
   name: z
@@ -171,6 +208,18 @@ export const CHECK_SCHEMA = z.strictObject({
     .max(MAX_REQUESTS)
     .default([])
     .describe("The requests to send. Defaults to a GET request to each entry point."),
+  load: load
+    .optional()
+    .describe(
+      "Takes the requests from [k6 or a command of yours](../guides/check.md#your-own-load) instead.",
+    ),
+  dataStores: z
+    .array(dataStore)
+    .max(20)
+    .default([])
+    .describe(
+      "What the check can't find out about a [data store](../guides/check.md#data-stores) by itself.",
+    ),
   processed: processed
     .optional()
     .describe(
@@ -220,6 +269,8 @@ export const CHECK_SCHEMA = z.strictObject({
 });
 
 export type CheckConfig = z.output<typeof CHECK_SCHEMA>;
+export type OwnLoad = NonNullable<CheckConfig["load"]>;
+export type DataStoreConfig = CheckConfig["dataStores"][number];
 export type StandIn = CheckConfig["standIns"][number];
 export type Processed = NonNullable<CheckConfig["processed"]>;
 export type RequestConfig = CheckConfig["requests"][number];
@@ -232,11 +283,13 @@ const REQUEST_FLAG = new RegExp(
  * Reads the configuration of a check.
  * @param file the check file, or undefined for the defaults
  * @param requestFlags requests such as "/cart" or "POST web:8080/cart", which precede the file's
+ * @param k6Flag the path of a script, which replaces the file's
  * @throws ConfigFileError, or Error if a flag is invalid
  */
 export function readConfig(
   file: { name: string; text: string } | undefined,
   requestFlags: readonly string[],
+  k6Flag?: string,
 ): CheckConfig {
   const config = file
     ? parseFile(file.text, CHECK_SCHEMA, file.name)
@@ -246,11 +299,31 @@ export function readConfig(
   if (requests.length > MAX_REQUESTS) {
     throw new Error(`there are ${requests.length} requests, and the limit is ${MAX_REQUESTS}`);
   }
+  const locate = (path: string) => resolve(dirname(file?.name ?? ""), path);
   for (const { grpc } of config.requests) {
-    if (grpc?.proto) grpc.proto = resolve(dirname(file?.name ?? ""), grpc.proto);
+    if (grpc?.proto) grpc.proto = locate(grpc.proto);
+  }
+  if (k6Flag) config.load = { env: {}, ...config.load, k6: resolve(k6Flag) };
+  if (config.load) {
+    config.load.k6 &&= locate(config.load.k6);
+    config.load.files &&= config.load.files.map(locate);
+    validateLoad(config.load, requests);
   }
   validateIds(requests, config.processed);
   return { ...config, requests };
+}
+
+/** @throws Error if the fields of a load don't fit together, or one of its files doesn't exist */
+function validateLoad(
+  { k6, command, image, model, files = [] }: OwnLoad,
+  requests: readonly RequestConfig[],
+): void {
+  if (requests.length > 0) throw new Error("requests can't be combined with k6 or another load");
+  if (!k6 === !command) throw new Error("load: it must have either k6 or command");
+  if (command && !image) throw new Error("load: a command needs an image");
+  if (k6 && model) throw new Error("load: model only applies to a command");
+  const missing = [...(k6 ? [k6] : []), ...files].find((path) => !existsSync(path));
+  if (missing) throw new Error(`${missing}: no such file`);
 }
 
 /** Returns whether a request has `{{id}}`. */

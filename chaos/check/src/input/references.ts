@@ -30,6 +30,7 @@ function findNames(value: unknown, field: string): string[] {
 /** Returns the images that the objects name, including custom resources and image volumes. */
 export const listImages = (objects: readonly KubeObject[]): string[] => [
   ...findNames(objects, "image"),
+  ...findNames(objects, "imageName"),
   ...findNames(findValues(objects, "image"), "reference"),
 ];
 

@@ -16,7 +16,11 @@ import {
   isWorkloadKind,
   type WorkloadRef,
 } from "@flotilla/chaos-experiment";
-import { formatCount, type Sample } from "@flotilla/chaos-runner";
+import { formatCount, type Sample, WORKLOAD_LABEL } from "@flotilla/chaos-runner";
+import type { DataStore } from "./data-store.ts";
+
+export const HOSTNAME = "kubernetes.io/hostname";
+export const ZONE = "topology.kubernetes.io/zone";
 
 /** Marks the objects of a server that the check runs in place of a managed one. */
 export const STAND_IN_LABEL = "flotilla.dev/stand-in";
@@ -104,6 +108,8 @@ export interface Behavior {
   baseline: Baseline;
   /** The IDs of the workloads that may process what the requests hand in, with `processed`. */
   consumers: string[];
+  /** The databases and message brokers to which the check can write. */
+  stores: DataStore[];
   /** The Services' ports that had no traffic although their workloads did, such as "9000 (grpc)". */
   idlePorts: { workload: string; port: string }[];
 }
@@ -131,6 +137,10 @@ export function listRules({ rules = [], defaultBackend: backend }: Ingress["spec
   if (rules.length > 0 || !backend) return rules;
   return [{ http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }] as typeof rules;
 }
+
+/** Returns whether a pod generates the check's load, and so is no part of the application. */
+export const isClientPod = ({ metadata }: Pod): boolean =>
+  metadata.labels?.[WORKLOAD_LABEL] !== undefined;
 
 /** Returns the owner of a pod, or undefined if the pod belongs to a Job. */
 export function findOwner(pod: Pod): Owner | undefined {

@@ -1,3 +1,12 @@
+/** The scenarios that write to a data store while its primary fails. */
+export const PRIMARY_SCENARIO_TYPES = [
+  "primary-crash",
+  "primary-drain",
+  "primary-isolation",
+  "primary-power-failure",
+] as const;
+export type PrimaryScenarioType = (typeof PRIMARY_SCENARIO_TYPES)[number];
+
 export const SCENARIO_TYPES = [
   "upgrade",
   "rollback",
@@ -5,12 +14,16 @@ export const SCENARIO_TYPES = [
   "broken-rollout",
   "scale-down",
   "crash",
+  "memory-limit",
   "dependency-down",
   "dependency-slow",
   "dns-outage",
   "cold-start",
+  "cpu-starvation",
   "power-failure",
+  "zone-failure",
   "drain",
+  ...PRIMARY_SCENARIO_TYPES,
 ] as const;
 export type ScenarioType = (typeof SCENARIO_TYPES)[number];
 
@@ -24,11 +37,20 @@ export interface Scenario {
   target?: string;
 }
 
+export const hitsPrimary = (type: ScenarioType): type is PrimaryScenarioType =>
+  PRIMARY_SCENARIO_TYPES.some((each) => each === type);
+
+export const cutsPower = ({ type }: Scenario): boolean =>
+  ["power-failure", "zone-failure", "primary-power-failure"].includes(type);
+
 /**
- * Returns whether a scenario hits nodes, and so would disturb the other copies of the application.
+ * Returns whether a scenario needs the cluster for itself. One that hits nodes would disturb the other
+ * copies of the application, and they would distort the time of a failover.
  */
-export const touchesNodes = ({ type }: Scenario): boolean =>
-  type === "power-failure" || type === "drain";
+export const runsAlone = (scenario: Scenario): boolean =>
+  cutsPower(scenario) ||
+  hitsPrimary(scenario.type) ||
+  ["cpu-starvation", "drain"].includes(scenario.type);
 
 /**
  * Returns whether Kubernetes announces a scenario's disruption to the pods, so that no request has

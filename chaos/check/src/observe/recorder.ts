@@ -11,7 +11,7 @@ import type { Control } from "@flotilla/chaos-runner";
 import { ClusterView, isReady } from "@flotilla/chaos-runner";
 import { type ApiClient, createInformerFactory } from "@flotilla/client";
 import type { ConnectionEvents } from "@flotilla/rpc/node";
-import { findOwner, type Owner } from "../model/application.ts";
+import { findOwner, isClientPod, type Owner } from "../model/application.ts";
 import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 
 const PORT_POLL_INTERVAL_MS = 200;
@@ -50,12 +50,14 @@ interface TrackedPod {
   exited: Set<string>;
 }
 
-/** Records the lives of all pods, and the TCP connections to them. */
+/** Records the lives of all pods but those of the load, and the TCP connections to them. */
 export class Recorder {
   readonly view: ClusterView;
   private readonly deps: RecorderDeps;
   /** The recorded pods, by UID. */
   private readonly pods = new Map<string, TrackedPod>();
+  /** The pods of the load. They stand for users outside of the cluster. */
+  private readonly clients = new Set<PodRecord | undefined>();
   /** The pods that have had an address, the oldest first. */
   private readonly byAddress = new Map<string, PodRecord[]>();
   private readonly connections: RawConnection[] = [];
@@ -94,7 +96,7 @@ export class Recorder {
   /** Returns the pods of these namespaces, including those that are gone. */
   listPods(namespaces: readonly string[]): PodRecord[] {
     const all = [...this.pods.values()].map(({ record }) => record);
-    return all.filter(({ namespace }) => namespaces.includes(namespace));
+    return all.filter((pod) => namespaces.includes(pod.namespace) && !this.clients.has(pod));
   }
 
   /** Returns the connections to pods that were open or attempted since a time, the oldest first. */
@@ -112,7 +114,8 @@ export class Recorder {
       const server = findPod(raw.server);
       // The server's node tracks the same connection again.
       const isFirstNode = raw.isToService || client?.node === node;
-      if (server && isFirstNode) records.push({ ...raw, client, server });
+      const caller = this.clients.has(client) ? undefined : client;
+      if (server && isFirstNode) records.push({ ...raw, client: caller, server });
     }
     return records;
   }
@@ -135,6 +138,7 @@ export class Recorder {
     const tracked = getOrInsert(this.pods, metadata.uid, () => createTrackedPod(pod, atMs));
     const { record, exited } = tracked;
 
+    if (isClientPod(pod)) this.clients.add(record);
     record.node = spec.nodeName;
     for (const { ip } of spec.hostNetwork ? [] : (status?.podIPs ?? [])) {
       const holders = getOrInsert(this.byAddress, ip, () => []);

@@ -92,7 +92,11 @@ export async function calibrate(maxPerSecond: number, measure: Measure): Promise
 export const runControl = async (perSecond: number, measure: Measure): Promise<Baseline> =>
   toBaseline(perSecond, await measure(perSecond, CONTROL_MS));
 
-function toBaseline(perSecond: number, samples: readonly Sample[]): Baseline {
+/**
+ * Summarizes the requests of a control run.
+ * @throws Error if too many have failed
+ */
+export function toBaseline(perSecond: number, samples: readonly Sample[]): Baseline {
   const failures = samples.filter(isFailure);
   if (getFailureShare(samples) > MAX_FAILURE_SHARE) {
     throw new Error(

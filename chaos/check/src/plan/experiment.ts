@@ -1,4 +1,5 @@
-// Writes a scenario as an ordinary experiment. Pure.
+// Writes a scenario as an ordinary experiment.
+import { availableParallelism } from "node:os";
 import { matchesLabelSelector, type Probe } from "@flotilla/api";
 import { assert, formatDuration } from "@flotilla/base";
 import type { PodSelector } from "@flotilla/chaos-experiment";
@@ -9,7 +10,8 @@ import {
   workflow,
   writeExperiment,
 } from "@flotilla/chaos-experiment";
-import type { CheckConfig } from "../input/config.ts";
+import { WORKLOAD_LABEL } from "@flotilla/chaos-runner";
+import type { CheckConfig, OwnLoad } from "../input/config.ts";
 import {
   type Behavior,
   findServingContainer,
@@ -22,7 +24,10 @@ import {
   toHttpTarget,
   type Workload,
 } from "../model/application.ts";
-import { isGraceful, type Scenario } from "../model/scenario.ts";
+import { hitsPrimary, isGraceful, type Scenario } from "../model/scenario.ts";
+import { buildOwnLoad, CLIENT_NODE } from "./own-load.ts";
+import type { Step } from "./step.ts";
+import { buildRoles, buildStoreStep, MIN_STORE_RECOVERY_MS } from "./store-faults.ts";
 
 const MIN_RECOVERY_MS = 30_000;
 const DNS_OUTAGE_MS = 8000;
@@ -46,14 +51,25 @@ export const POWER_FAILURE_MS = 62_000;
  */
 const OPERATION_MARGIN_MS = 30_000;
 
+const CONTROL_MS = 5000;
+const MEMORY_MS = 5000;
+const STARVATION_MS = 15_000;
+const MAX_STRESSORS = 256;
+/** The pod in which the scenario cpu-starvation uses CPU. */
+export const NEIGHBOR = { namespace: "kube-system", name: "noisy-neighbor" };
+/** Selects the pods that are neither a stand-in nor a client. */
+const OWN_PODS = [STAND_IN_LABEL, WORKLOAD_LABEL].map((key) => ({ key, operator: "DoesNotExist" }));
+
 export interface ExperimentInput {
   scenario: Scenario;
   workloads: readonly Workload[];
   behavior: Behavior;
   config: CheckConfig;
   placement: Placement;
-  /** The node that loses power in the scenario power-failure. */
-  lostNode?: string | undefined;
+  /** The nodes that the scenario hits, if the check has chosen them. */
+  nodes?: readonly string[];
+  /** The namespaces of what `--with` has installed. */
+  supportingNamespaces?: readonly string[];
 }
 
 const toSeconds = (durationMs: number): string =>
@@ -111,26 +127,13 @@ function getOperationMs(workloads: readonly Workload[], { startupMs }: Behavior)
   return OPERATION_MARGIN_MS + Math.max(0, ...times);
 }
 
-interface Step {
-  template: FaultTemplate;
-  /** How long a fault lasts, or how long an operation may take. */
-  durationMs: number;
-  hasDeadline: boolean;
-  /** An instantaneous fault that follows. */
-  next?: FaultTemplate;
-  /** A fault that begins while the first one lasts, and ends `extraMs` after it. */
-  overlapping?: { template: FaultTemplate; extraMs: number };
-}
-
 function buildStep(input: ExperimentInput): Step {
-  const { scenario, workloads, behavior, config, placement, lostNode } = input;
+  const { scenario, workloads, behavior, config, placement, nodes = [] } = input;
   const namespaces = [
     ...new Set(workloads.map((each) => placeNamespace(placement, each.namespace))),
   ];
   const target = workloads.find(({ id }) => id === scenario.target);
-  const selector = target
-    ? select(target, input)
-    : { namespaces, expressionSelectors: [{ key: STAND_IN_LABEL, operator: "DoesNotExist" }] };
+  const selector = target ? select(target, input) : { namespaces, expressionSelectors: OWN_PODS };
   const container = target && findServingContainer(target)?.name;
 
   const lasting = (template: FaultTemplate, durationMs: number): Step => {
@@ -144,20 +147,32 @@ function buildStep(input: ExperimentInput): Step {
   // Without a grace period, a StatefulSet's new pod would run next to the old one.
   const deletePods = buildTemplate("pod-kill", "pods", { mode: "all", selector, gracePeriod: 1 });
 
-  switch (scenario.type) {
+  const { type } = scenario;
+  if (hitsPrimary(type)) {
+    const store = findStore(input);
+    assert(store, "the scenario hits a data store");
+    const place = {
+      namespace: placeNamespace(placement, store.namespace),
+      namespaces: [...namespaces, ...(input.supportingNamespaces ?? [])],
+    };
+    const operation = { timeout, durationMs: operationMs };
+    return buildStoreStep(type, { ...store, node: nodes[0] }, place, operation);
+  }
+
+  switch (type) {
     case "upgrade":
     case "rollback": {
       // The check applies the objects itself, so this only names them.
-      const manifests = [`the ${scenario.type === "upgrade" ? "new" : "old"} version`];
+      const manifests = [`the ${type === "upgrade" ? "new" : "old"} version`];
       return once(buildTemplate("rollout", "pods", { manifests, timeout }), 4 * operationMs);
     }
 
     case "rollout":
     case "scale-down":
-      return once(buildTemplate(scenario.type, "pods", { selector, timeout }), 2 * operationMs);
+      return once(buildTemplate(type, "pods", { selector, timeout }), 2 * operationMs);
 
     case "broken-rollout": {
-      const template = buildTemplate(scenario.type, "pods", { selector, container, timeout });
+      const template = buildTemplate(type, "pods", { selector, container, timeout });
       return once(template, 2 * operationMs);
     }
 
@@ -173,6 +188,20 @@ function buildStep(input: ExperimentInput): Step {
       return once(
         buildTemplate("kill", "pods", { mode: "one", selector, containerNames: [container] }),
       );
+
+    case "memory-limit": {
+      // The application holds some of the limit, so this leaves it less than it needs.
+      const stressors = { memory: { workers: 1, size: "100%" } };
+      const fields = { mode: "one", selector, containerNames: [container], stressors };
+      return lasting({ templateType: "StressChaos", stressChaos: fields }, MEMORY_MS);
+    }
+
+    case "cpu-starvation": {
+      const stressors = { cpu: { workers: Math.min(MAX_STRESSORS, 2 * availableParallelism()) } };
+      const neighbor = { pods: { [NEIGHBOR.namespace]: [NEIGHBOR.name] } };
+      const fields = { mode: "all", selector: neighbor, stressors };
+      return lasting({ templateType: "StressChaos", stressChaos: fields }, STARVATION_MS);
+    }
 
     case "dependency-down": {
       const reactions = workloads
@@ -210,9 +239,10 @@ function buildStep(input: ExperimentInput): Step {
     case "cold-start":
       return once(deletePods);
 
-    case "power-failure": {
-      assert(lostNode, "a node was chosen");
-      const fields = { mode: "all", address: [lostNode] };
+    case "power-failure":
+    case "zone-failure": {
+      assert(nodes.length > 0, "nodes were chosen");
+      const fields = { mode: "all", address: nodes };
       return lasting(buildTemplate("power-off", "nodes", fields), POWER_FAILURE_MS);
     }
   }
@@ -244,38 +274,92 @@ function selectReady(workload: Workload) {
   return { kind: "Pod", labelSelector: [...labels, "!job-name"].join() };
 }
 
-/** Returns the text of the experiment's file. */
-export function writeScenario(input: ExperimentInput): string {
-  const { scenario, workloads, behavior, config, placement } = input;
-  const step = buildStep(input);
-  const durationMs = step.durationMs + (step.overlapping?.extraMs ?? 0);
-  const { timeout, failedRequests } = config.limits;
-  const recoveryMs = getRecoveryMs(config, behavior);
+/** Returns the data store whose primary a scenario hits. */
+export const findStore = ({
+  scenario,
+  behavior,
+}: Pick<ExperimentInput, "scenario" | "behavior">) =>
+  hitsPrimary(scenario.type) ? behavior.stores.find(({ id }) => id === scenario.target) : undefined;
 
-  const steadyState = workloads.map((workload) => ({
+const buildSteadyState = ({ workloads, placement }: ControlInput) =>
+  workloads.map((workload) => ({
     name: workload.id,
     ready: { ...selectReady(workload), namespace: placeNamespace(placement, workload.namespace) },
   }));
+
+/** Returns the fields of an experiment that send the user's own load. */
+function buildUserLoad(load: OwnLoad, { workloads, config, placement }: ControlInput) {
+  const { namespace = "" } =
+    workloads.find(({ services }) => services.length > 0) ?? workloads[0] ?? {};
+  const { perSecond, limits } = config;
+  return buildOwnLoad(load, {
+    namespace: placeNamespace(placement, namespace),
+    perSecond,
+    timeout: limits.timeout,
+  });
+}
+
+/** Returns the fields of an experiment that send requests or writes. */
+function buildTraffic(input: ExperimentInput): { load: object[] } {
+  const { behavior, config, placement } = input;
+  const { timeout } = config.limits;
+
+  const store = findStore(input);
+  if (store) {
+    const namespace = placeNamespace(placement, store.namespace);
+    const writes = { name: "writes", namespace, nodes: [CLIENT_NODE], timeout, env: store.env };
+    const fields = {
+      roles: buildRoles(store, namespace),
+      workloads: [{ ...writes, ...store.client }],
+    };
+    return { load: [], ...fields };
+  }
+  if (config.load) return buildUserLoad(config.load, input);
+
   const load = behavior.requests.map((request, i, { length }) => ({
     name: length > 1 ? `${request.backend.name}-${i + 1}` : request.backend.name,
     perSecond: behavior.baseline.perSecond / length,
     timeout,
     http: toHttpTarget(request, placement),
   }));
+  return { load };
+}
+
+/** Returns the text of the experiment's file. */
+export function writeScenario(input: ExperimentInput): string {
+  const { scenario, behavior, config } = input;
+  const step = buildStep(input);
+  const durationMs = step.durationMs + (step.overlapping?.extraMs ?? 0);
+  const { timeout, failedRequests, recovery } = config.limits;
+  const floorMs = hitsPrimary(scenario.type) && !recovery ? MIN_STORE_RECOVERY_MS : 0;
+  const recoveryMs = Math.max(floorMs, getRecoveryMs(config, behavior));
 
   return writeExperiment(scenario.name, {
     description: `${scenario.title.replace(/^./, (letter) => letter.toUpperCase())}.`,
     proxyMode: "nftables",
-    steadyState,
-    load,
+    steadyState: buildSteadyState(input),
+    ...buildTraffic(input),
     faults: buildWorkflow(step),
     recoveryTimeout: toSeconds(recoveryMs),
     expect: {
       recovery: toSeconds(durationMs + recoveryMs),
       ...(isGraceful(scenario) && { failedRequests }),
-      ...(scenario.type === "dependency-slow" && {
-        latencyP99: formatDuration(0.95 * durationToMs(timeout)),
-      }),
+      ...(scenario.type === "dependency-slow" &&
+        !config.load && {
+          latencyP99: formatDuration(0.95 * durationToMs(timeout)),
+        }),
     },
   });
 }
+
+type ControlInput = Pick<ExperimentInput, "workloads" | "config" | "placement">;
+
+/** Returns the text of an experiment that runs the user's own load without a fault. */
+export const writeControl = (load: OwnLoad, input: ControlInput): string =>
+  writeExperiment("control", {
+    proxyMode: "nftables",
+    steadyState: buildSteadyState(input),
+    ...buildUserLoad(load, input),
+    faults: workflow(toSeconds(CONTROL_MS), { templateType: "Suspend" }),
+    recoveryTimeout: toSeconds(CONTROL_MS),
+  });

@@ -21,6 +21,7 @@ import {
   type RequestConfig,
 } from "../input/config.ts";
 import {
+  type Baseline,
   type Behavior,
   type Call,
   describeRequest,
@@ -30,6 +31,7 @@ import {
   type Placement,
   type Request,
   toHttpTarget,
+  type Workload,
 } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import type { Recorder } from "../observe/recorder.ts";
@@ -242,8 +244,27 @@ function listCalls({ placement, workloads }: Copy, recorder: Recorder): Call[] {
   return [...calls].sort(([a], [b]) => a.localeCompare(b, "en")).map(([, call]) => call);
 }
 
-function listReached(requests: readonly Request[], calls: readonly Call[], { workloads }: Copy) {
-  const entries = requests.flatMap(({ backend }) => findBackends(workloads, backend));
+/** Returns the workloads that have got connections from outside of the application. */
+function listEntered({ placement, workloads }: Copy, recorder: Recorder): Workload[] {
+  const namespaces = [...placement.namespaces.values()];
+  const servers = recorder
+    .listConnections(0)
+    // Only the load and the Ingress proxy count, and not an operator.
+    .filter(
+      ({ client, isAccepted }) =>
+        isAccepted && (client?.namespace ?? "kube-system") === "kube-system",
+    )
+    .filter(({ server }) => namespaces.includes(server.namespace))
+    .map(({ server }) => server);
+  return workloads.filter((workload) =>
+    servers.some(({ owner }) => isPlacedAs(workload, placement, owner)),
+  );
+}
+
+const listBackends = (requests: readonly Request[], { workloads }: Copy): Workload[] =>
+  requests.flatMap(({ backend }) => findBackends(workloads, backend));
+
+function listReached(entries: readonly Workload[], calls: readonly Call[]): string[] {
   const reached = new Set(entries.map(({ id }) => id));
   for (const id of reached) for (const { from, to } of calls) if (from === id) reached.add(to);
   return [...reached];
@@ -466,6 +487,7 @@ function listConsumers(
 
 /**
  * Calibrates the load and runs the control, and finds the workloads that the requests reach.
+ * @param ownControl the control run of the user's own load, which takes the place of the requests
  * @throws Error if too many requests fail without a fault
  */
 export async function learnBehavior(
@@ -473,14 +495,19 @@ export async function learnBehavior(
   { perSecond, processed }: Pick<CheckConfig, "perSecond" | "processed">,
   copy: Copy,
   deps: LearnDeps,
-): Promise<Behavior> {
+  ownControl?: Baseline,
+): Promise<Omit<Behavior, "stores">> {
   const { recorder } = deps;
   const baseline =
     requests.length > 0
       ? await calibrate(perSecond, createLoad(requests, copy.placement, deps))
-      : { perSecond: 0, requests: 0, failures: [], medianMs: 0 };
+      : (ownControl ?? { perSecond: 0, requests: 0, failures: [], medianMs: 0 });
   const calls = listCalls(copy, recorder);
-  const reached = listReached(requests, calls, copy);
+  const entries = ownControl ? listEntered(copy, recorder) : listBackends(requests, copy);
+  if (ownControl && entries.length === 0) {
+    throw new Error("the load has connected to no Service of the application");
+  }
+  const reached = listReached(entries, calls);
 
   const startups = recorder
     .listPods([...copy.placement.namespaces.values()])
@@ -523,7 +550,9 @@ export async function learnOldBehavior(
   const baseline = await runControl(perSecond, createLoad(requests, copy.placement, deps));
 
   const calls = [...behavior.calls, ...listCalls(copy, deps.recorder)];
-  const reached = [...new Set([...behavior.reached, ...listReached(requests, calls, copy)])];
+  const reached = [
+    ...new Set([...behavior.reached, ...listReached(listBackends(requests, copy), calls)]),
+  ];
   const distinct = new Map(calls.map((call) => [`${call.from} ${call.to}`, call]));
   return { ...behavior, requests, baseline, reached, calls: [...distinct.values()] };
 }

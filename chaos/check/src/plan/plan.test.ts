@@ -98,6 +98,7 @@ const behavior: Behavior = {
   startupMs: 1000,
   baseline: BASELINE,
   consumers: [],
+  stores: [],
   idlePorts: [],
 };
 
@@ -111,16 +112,54 @@ test("only a rollout is run for a workload that no request reaches", () => {
   assert.throws(() => names(["crash-worker"]), /doesn't apply/);
 });
 
+test("CPU starvation only runs on request, and the loss of a zone only with large zones", () => {
+  const listTypes = (wanted: string[], hasLargeZones = false) =>
+    selectScenarios(listScenarios(workloads, behavior, { hasLargeZones }), wanted).map(
+      ({ type }) => type,
+    );
+  assert.doesNotMatch(listTypes([]).join(), /cpu-starvation|zone-failure/);
+  assert.ok(listTypes([], true).includes("zone-failure"));
+  assert.deepEqual(listTypes(["cpu-starvation"]), ["cpu-starvation"]);
+});
+
+test("a load of the user's is k6 or a command, and replaces the requests", () => {
+  const read = (load: string, requests: string[] = []) =>
+    readConfig(
+      {
+        name: "check.yaml",
+        text: `{apiVersion: flotilla.dev/v1alpha1, kind: Check, load: ${load}}`,
+      },
+      requests,
+    );
+  assert.throws(() => read("{image: a}"), /either k6 or command/);
+  assert.throws(() => read("{command: [a]}"), /needs an image/);
+  assert.throws(() => read("{k6: missing.js}"), /missing.js: no such file/);
+  assert.throws(() => read("{command: [a], image: a}", ["/"]), /can't be combined/);
+
+  const scenario = {
+    name: "rollout-web",
+    type: "rollout",
+    title: "a rollout",
+    target: "web",
+  } as const;
+  const write = (load: string) => {
+    const input = { scenario, workloads, behavior, placement: { namespaces: new Map() } };
+    return readExperiment(writeScenario({ ...input, config: read(load) }), "e.yaml").spec;
+  };
+  assert.deepEqual(write("{command: [a], image: a}").load[0]?.container?.command, ["a"]);
+  assert.equal(write("{command: [a], image: a, model: queue}").workloads[0]?.model, "queue");
+});
+
 test("every scenario is a valid experiment that needs no access to the host", async () => {
   const input = {
     workloads,
     behavior,
     config: readConfig(undefined, []),
     placement: { namespaces: new Map([["shop", "copy"]]) },
-    lostNode: "worker1",
+    nodes: ["worker1"],
   };
 
-  for (const scenario of listScenarios(workloads, behavior)) {
+  for (const scenario of listScenarios(workloads, behavior, { hasLargeZones: true })) {
     const text = writeScenario({ ...input, scenario });
     const experiment = readExperiment(text, scenario.name);
     assert.doesNotMatch(text, /shop/);

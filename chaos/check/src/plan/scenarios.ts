@@ -1,8 +1,16 @@
 // Decides which scenarios apply to an application. Pure.
 import { findRolloutProblem } from "@flotilla/chaos-runner";
-import { type Behavior, isBuiltIn, isStandIn, type Workload } from "../model/application.ts";
+import {
+  type Behavior,
+  findServingContainer,
+  isBuiltIn,
+  isStandIn,
+  type Workload,
+} from "../model/application.ts";
+import type { DataStore } from "../model/data-store.ts";
 import {
   changesVersion,
+  hitsPrimary,
   SCENARIO_TYPES,
   type Scenario,
   type ScenarioType,
@@ -10,7 +18,7 @@ import {
 
 const MAX_NAME_LENGTH = 63;
 
-type Traffic = Pick<Behavior, "requests" | "calls" | "reached" | "consumers">;
+type Traffic = Pick<Behavior, "requests" | "calls" | "reached" | "consumers" | "stores">;
 
 interface Definition {
   /** The scenario's title. If it hits one workload, that workload's name is appended. */
@@ -24,6 +32,23 @@ const isNeeded = (workload: Workload, traffic: Traffic) =>
   isReached(workload, traffic) || traffic.consumers.includes(workload.id);
 const canRollOut = (workload: Workload) =>
   isBuiltIn(workload) && findRolloutProblem(workload.object) === undefined;
+
+const hasMemoryLimit = (workload: Workload) =>
+  findServingContainer(workload)?.resources?.limits?.["memory"] !== undefined;
+const findStore = ({ id }: Workload, { stores }: Traffic) =>
+  stores.find((store) => store.id === id);
+const isStore = (workload: Workload, traffic: Traffic) =>
+  findStore(workload, traffic) !== undefined;
+/** A single server has no peer that could take over. */
+const isReplicatedStore = (workload: Workload, traffic: Traffic) =>
+  (findStore(workload, traffic)?.replicas ?? 0) > 1;
+
+const NEEDS_REQUESTS: ScenarioType[] = [
+  "dns-outage",
+  "cpu-starvation",
+  "power-failure",
+  "zone-failure",
+];
 
 const DEFINITIONS: Record<ScenarioType, Definition> = {
   upgrade: { title: "the upgrade" },
@@ -42,6 +67,10 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
       isNeeded(workload, behavior),
   },
   crash: { title: "a crash of", hits: isNeeded },
+  "memory-limit": {
+    title: "a lack of memory in",
+    hits: (workload, behavior) => hasMemoryLimit(workload) && isNeeded(workload, behavior),
+  },
   "dependency-down": {
     title: "an outage of",
     hits: ({ id }, { calls }) => calls.some(({ to }) => to === id),
@@ -53,15 +82,30 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
   },
   "dns-outage": { title: "a DNS outage" },
   "cold-start": { title: "a cold start" },
+  "cpu-starvation": { title: "a lack of CPU on a node" },
   "power-failure": { title: "a node's power failure" },
+  "zone-failure": { title: "the loss of a zone" },
   drain: { title: "a drain of each node" },
+  "primary-crash": { title: "a crash of", hits: isStore },
+  "primary-drain": { title: "a drain of", hits: isReplicatedStore },
+  "primary-isolation": { title: "the isolation of", hits: isReplicatedStore },
+  "primary-power-failure": { title: "a power failure of", hits: isStore },
 };
 
-/** Returns the scenarios in the order in which they run. Entry points come first. */
+/** Names the server of a data store that its scenarios hit. */
+function describeServer({ id, replicas, primary }: DataStore): string {
+  if (replicas === 1) return id;
+  return primary ? `the primary of ${id}` : `one server of ${id}`;
+}
+
+/**
+ * Returns the scenarios in the order in which they run. Entry points come first.
+ * @param hasLargeZones whether there are several zones, and one has several workers
+ */
 export function listScenarios(
   workloads: readonly Workload[],
   behavior: Traffic,
-  { hasOldVersion = false } = {},
+  { hasOldVersion = false, hasLargeZones = false } = {},
 ): Scenario[] {
   const rank = ({ id }: Workload) => [...behavior.reached, id].indexOf(id);
   const sorted = workloads.toSorted((a, b) => rank(a) - rank(b));
@@ -71,8 +115,9 @@ export function listScenarios(
     if (!hits) {
       const scenario = { name: type, type, title };
       if (changesVersion(scenario) && !hasOldVersion) return [];
-      const needsRequests = type === "dns-outage" || type === "power-failure";
-      return needsRequests && behavior.requests.length === 0 ? [] : [scenario];
+      if (type === "zone-failure" && !hasLargeZones) return [];
+      const hasLoad = behavior.requests.length + behavior.reached.length > 0;
+      return NEEDS_REQUESTS.includes(type) && !hasLoad ? [] : [scenario];
     }
 
     const scenarios: Scenario[] = [];
@@ -81,12 +126,13 @@ export function listScenarios(
       if (!hits(workload, behavior)) continue;
       // How the application copes without its database is real, but a stand-in's flaws aren't.
       if (isStandIn(workload) && !type.startsWith("dependency-")) continue;
+      const store = hitsPrimary(type) ? findStore(workload, behavior) : undefined;
       const name = `${type}-${id}`;
       const isLabel = name.length <= MAX_NAME_LENGTH && !name.includes(".");
       scenarios.push({
         name: isLabel ? name : `${type}-${i + 1}`,
         type,
-        title: `${title} ${id}`,
+        title: `${title} ${store ? describeServer(store) : id}`,
         target: id,
       });
     }
@@ -95,11 +141,13 @@ export function listScenarios(
 }
 
 /**
- * Selects scenarios by name or type, or all of them if `wanted` is empty.
+ * Selects scenarios by name or type, or those of data stores by the word "primary". If `wanted` is
+ * empty, it selects all but cpu-starvation, which keeps every CPU of the host busy.
  * @throws Error if a name or type matches nothing
  */
 export function selectScenarios(all: readonly Scenario[], wanted: readonly string[]): Scenario[] {
-  const matches = ({ name, type }: Scenario, word: string) => word === name || word === type;
+  const matches = ({ name, type }: Scenario, word: string) =>
+    word === name || word === type || (word === "primary" && hitsPrimary(type));
   const missing = wanted.find((word) => !all.some((scenario) => matches(scenario, word)));
   if (missing !== undefined) {
     throw new Error(
@@ -108,5 +156,6 @@ export function selectScenarios(all: readonly Scenario[], wanted: readonly strin
   }
   // A rollback follows an upgrade.
   const needed = wanted.includes("rollback") ? [...wanted, "upgrade"] : wanted;
-  return all.filter((each) => needed.length === 0 || needed.some((word) => matches(each, word)));
+  if (needed.length === 0) return all.filter(({ type }) => type !== "cpu-starvation");
+  return all.filter((each) => needed.some((word) => matches(each, word)));
 }

@@ -35,6 +35,7 @@ const resultToJson = (result: ScenarioResult) => ({
   requests: result.requests,
   failedRequests: result.failedRequests,
   jobs: result.jobs,
+  writes: result.writes,
   alone: result.wasAlone,
   durationMs: Math.round(result.durationMs),
   causes: result.causes.map(causeToJson),

@@ -6,7 +6,9 @@ import { type Fact, formatCount } from "@flotilla/chaos-runner";
 import type { BlockedDestination } from "@flotilla/rpc/control";
 import { stringify } from "yaml";
 import type { Substitution } from "../adapt/draft.ts";
+import { findSchema } from "../copies/relocate.ts";
 import type { Patch } from "../diagnoses/diagnosis.ts";
+import { formatSeconds } from "../diagnoses/evidence.ts";
 import type { Gap } from "../run/coverage.ts";
 import {
   conclude,
@@ -57,7 +59,9 @@ export function listPatchFiles(finding: Finding): PatchFile[] {
   const id = getFinalId(finding);
   const patches = findHelpfulTrial(finding)?.hypothesis.patches ?? [];
   return patches.map((patch) => {
-    const suffix = patches.length > 1 ? `-${patch.object.kind?.toLowerCase()}` : "";
+    const { kind = "", metadata } = patch.object;
+    const hasTwin = patches.some((other) => other !== patch && other.object.kind === kind);
+    const suffix = patches.length > 1 ? `-${hasTwin ? metadata.name : kind.toLowerCase()}` : "";
     return { ...patch, path: `patches/${id}${suffix}.yaml` };
   });
 }
@@ -77,7 +81,9 @@ export function formatPatchCommand({ type, object }: Patch, path: string): strin
   const { kind = "", metadata } = object;
   if (type === "new") return `kubectl apply -f ${path}`;
   const namespace = metadata.namespace === "default" ? "" : ` -n ${metadata.namespace}`;
-  return `kubectl${namespace} patch ${kind.toLowerCase()} ${metadata.name} --patch-file ${path}`;
+  // The API server has no strategic merge patches for custom resources.
+  const flags = `${findSchema(object) ? "" : "--type merge "}--patch-file ${path}`;
+  return `kubectl${namespace} patch ${kind.toLowerCase()} ${metadata.name} ${flags}`;
 }
 
 export function buildHeadline({ verdict, findings, results, gaps }: Report): string {
@@ -128,6 +134,14 @@ export function formatFailures({ failedRequests, requests, causes }: ScenarioRes
   return `${failedRequests} of ${requests}${unavoidable > 0 ? ` (${share})` : ""}`;
 }
 
+function describeWrites({ acknowledged, lost, downtimeMs }: NonNullable<ScenarioResult["writes"]>) {
+  const loss =
+    lost === undefined
+      ? `${acknowledged} writes not read back`
+      : `${lost} of ${acknowledged} writes lost`;
+  return `${loss}, ${formatSeconds(downtimeMs)} without writes`;
+}
+
 /** Summarizes a result in one line: the causes that are flaws, and the remark if it has one. */
 export const summarizeResult = (result: ScenarioResult): string =>
   [
@@ -136,6 +150,7 @@ export const summarizeResult = (result: ScenarioResult): string =>
       return `${name}${where}${accepted ? ", accepted" : ""}`;
     }),
     ...(result.jobs ? [`${result.jobs.lost} of ${result.jobs.acknowledged} jobs lost`] : []),
+    ...(result.writes ? [describeWrites(result.writes)] : []),
     ...(result.isDown ? ["didn't recover"] : []),
     ...(result.remark ? [result.remark] : []),
   ].join("; ");
@@ -180,8 +195,11 @@ function describeTrial(
   const sentences = [
     result.requests > 0 &&
       `${formatFailures(result)} requests failed without the patch, and ${formatFailures(after)} with it`,
+    result.writes &&
+      after.writes &&
+      `Without the patch: ${describeWrites(result.writes)}. With it: ${describeWrites(after.writes)}`,
     isBlocked && "The operation now completes",
-    result.failedRequests === 0 && !isBlocked && "The flaw is gone",
+    result.failedRequests === 0 && !isBlocked && !result.writes && "The flaw is gone",
     scenarios.includes("upgrade") &&
       "The old version had the patch too, so this upgrade may not gain from it yet",
     hypothesis.caveat,

@@ -30,6 +30,8 @@ function pass(
     startupMs: 0,
     baseline: BASELINE,
     consumers: [],
+    stores: [],
+    untestedStores: [],
     idlePorts: [],
     ...fields,
   };

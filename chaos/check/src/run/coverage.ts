@@ -9,7 +9,8 @@ import {
   isStandIn,
   type Workload,
 } from "../model/application.ts";
-import { changesVersion, type Scenario } from "../model/scenario.ts";
+import type { UntestedStore } from "../model/data-store.ts";
+import { changesVersion, hitsPrimary, type Scenario } from "../model/scenario.ts";
 import type { Upgrade } from "../model/upgrade.ts";
 import type { ScenarioResult } from "./result.ts";
 
@@ -28,7 +29,7 @@ export interface Gap {
 export interface CoverageInput {
   workloads: readonly Workload[];
   behavior: Behavior;
-  config: Pick<CheckConfig, "accept" | "processed">;
+  config: Pick<CheckConfig, "accept" | "processed" | "load">;
   /** The upgrade that the check was given, if any. */
   upgrade: Upgrade | undefined;
   /** The hooks that an upgrade runs. */
@@ -37,13 +38,20 @@ export interface CoverageInput {
   skippedWorkloads: readonly string[];
   /** The entry points that got no requests, each with the reason. */
   skippedRequests: readonly string[];
+  untestedStores: readonly UntestedStore[];
   results: readonly ScenarioResult[];
 }
+
+/** At a lower rate, an outage of a second may fail no request. */
+const MIN_PER_SECOND = 5;
+
+/** The scenarios of a primary have their own clients. */
+const usesRequests = ({ type }: Scenario): boolean => !hitsPrimary(type);
 
 const ofWorkload = (id: string, text: string): Gap => ({
   workload: id,
   text,
-  weakens: ({ target }) => target === id,
+  weakens: (scenario) => scenario.target === id && usesRequests(scenario),
 });
 
 function listShallowRequests({ workloads, behavior: { requests } }: CoverageInput): Gap[] {
@@ -61,7 +69,7 @@ function listShallowRequests({ workloads, behavior: { requests } }: CoverageInpu
       const text = `The real work of ${workload.id}: ${describeRequest(request)} is only ${request.shallow}. Give a request that does more with --request, or in a check file with a login.`;
       gaps.push({
         ...ofWorkload(workload.id, text),
-        ...(deep.length === 0 && { weakens: () => true }),
+        ...(deep.length === 0 && { weakens: usesRequests }),
       });
     }
   }
@@ -69,7 +77,7 @@ function listShallowRequests({ workloads, behavior: { requests } }: CoverageInpu
 }
 
 function listUnreached({ workloads, behavior, results, config }: CoverageInput): Gap[] {
-  const { reached, requests, consumers } = behavior;
+  const { reached, requests, consumers, stores } = behavior;
   const isAmbiguous = consumers.length > 1 && !config.processed?.consumers;
   const isEntry = (workload: Workload) =>
     requests.some(({ backend }) => findBackends([workload], backend).length > 0);
@@ -93,8 +101,11 @@ function listUnreached({ workloads, behavior, results, config }: CoverageInput):
         services.length > 0
           ? "Give a request that needs it with --request, or write an experiment with a client for its protocol."
           : "Only its start and its exit were watched. To find lost work, add `processed` to a check file.";
-      const gap = ofWorkload(id, `${id}: no request depended on it. ${remedy}`);
-      gaps.push(requests.length > 0 ? gap : { ...gap, weakens: () => true });
+      const text = stores.some((store) => store.workloads.includes(id))
+        ? `${id} in other scenarios than those of its primary: no request depended on it.`
+        : `${id}: no request depended on it. ${remedy}`;
+      const gap = ofWorkload(id, text);
+      gaps.push(reached.length > 0 ? gap : { ...gap, weakens: usesRequests });
     } else if (!isEntry(workload) && wasDispensable(workload)) {
       const text = `${id}: every request succeeded while it was down. If some need it, give one with --request.`;
       gaps.push(ofWorkload(id, text));
@@ -139,6 +150,27 @@ function listRollbacks({ workloads, results }: CoverageInput): Gap[] {
     }));
 }
 
+const listUntestedStores = ({ untestedStores }: CoverageInput): Gap[] =>
+  untestedStores.map(({ id, title, reason }) => ({
+    workload: id,
+    text: `The data of ${id} (${title}), because ${reason}.`,
+  }));
+
+const listDurability = ({ results }: CoverageInput): Gap[] =>
+  results
+    .filter(({ hasKeptUnsyncedWrites }) => hasKeptUnsyncedWrites)
+    .map(({ scenario }) => ({
+      workload: scenario.target ?? "",
+      text: `Whether ${scenario.target} waits for its disk: on this host, a power failure loses no unsynced writes. That needs loop devices.`,
+      weakens: (other) => other === scenario,
+    }));
+
+function listSparseLoad({ config, behavior: { baseline } }: CoverageInput): Gap[] {
+  if (!config.load || baseline.perSecond >= MIN_PER_SECOND) return [];
+  const text = `Short outages: your load only sends about ${baseline.perSecond} per second. Let it send at least ${MIN_PER_SECOND} requests per second from its start.`;
+  return [{ text, weakens: usesRequests }];
+}
+
 const listIdlePorts = ({ behavior: { idlePorts } }: CoverageInput): Gap[] =>
   idlePorts.map(({ workload, port }) => ({
     workload,
@@ -169,6 +201,9 @@ export function listGaps(input: CoverageInput): Gap[] {
   const gaps = [
     listShallowRequests,
     listUnreached,
+    listUntestedStores,
+    listDurability,
+    listSparseLoad,
     listIdlePorts,
     listRollouts,
     listRollbacks,

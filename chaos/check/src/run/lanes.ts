@@ -1,7 +1,7 @@
 import { type Clock, errorMessage } from "@flotilla/base";
 import type { Copy } from "../copies/copies.ts";
 import { type CopyPool, MAIN_LANE } from "../copies/pool.ts";
-import { type Scenario, touchesNodes } from "../model/scenario.ts";
+import { cutsPower, runsAlone, type Scenario } from "../model/scenario.ts";
 import {
   describeCause,
   listFindingIds,
@@ -48,7 +48,7 @@ export class Lanes {
    * @throws Error if interrupted
    */
   async runAll(scenarios: readonly Scenario[]): Promise<ScenarioResult[]> {
-    const queue = scenarios.filter((scenario) => !touchesNodes(scenario));
+    const queue = scenarios.filter((scenario) => !runsAlone(scenario));
 
     // The first scenario runs alone, so that the most common flaws, which it shows, need no
     // confirmation.
@@ -133,7 +133,7 @@ export class Lanes {
       const result = await this.deps.run(scenario, copy);
       const [run] = result.outcome?.runs ?? [];
       // After a power failure, conntrack has stale entries for the copy's addresses.
-      const isIntact = run?.hasRecovered && !run.aborted && scenario.type !== "power-failure";
+      const isIntact = run?.hasRecovered && !run.aborted && !cutsPower(scenario);
       if (isIntact) this.pool.keep(lane);
       return result;
     };

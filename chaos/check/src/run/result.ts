@@ -21,6 +21,13 @@ export interface ScenarioResult {
   causes: JudgedCause[];
   /** The numbers of jobs, if the check file has `processed`. */
   jobs?: { acknowledged: number; lost: number; duplicated: number };
+  /**
+   * The numbers of writes to a data store, and the longest time without one. `lost` is undefined if
+   * they couldn't be read back.
+   */
+  writes?: { acknowledged: number; lost: number | undefined; downtimeMs: number } | undefined;
+  /** Whether a primary's power failure couldn't lose what a real one does, because of the host. */
+  hasKeptUnsyncedWrites?: boolean;
   /** Whether the application still didn't work when the time for its recovery was over. */
   isDown?: boolean;
   /** Whether the scenario couldn't run, because its copy of the application didn't work. */

@@ -1,8 +1,14 @@
-import type { Pod } from "@flotilla/api";
 import type { Experiment } from "@flotilla/chaos-experiment";
 import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
-import type { ApplyManifests, Outcome, RequestDeps, Run } from "@flotilla/chaos-runner";
-import { countedSamples, isFailure } from "@flotilla/chaos-runner";
+import type {
+  ApplyManifests,
+  ClientWorkloadResult,
+  Outcome,
+  RequestDeps,
+  Run,
+  Sample,
+} from "@flotilla/chaos-runner";
+import { countedSamples, isFailure, unsyncedWrites } from "@flotilla/chaos-runner";
 import { loadText } from "@flotilla/process";
 import type { Copy } from "../copies/copies.ts";
 import type { Evidence, ObservedRelease } from "../diagnoses/diagnosis.ts";
@@ -12,21 +18,22 @@ import type { CheckConfig } from "../input/config.ts";
 import {
   AS_WRITTEN,
   type Behavior,
-  findOwner,
   isPlacedAs,
   placeNamespace,
   type Workload,
 } from "../model/application.ts";
 import type { Job } from "../model/records.ts";
-import type { Scenario } from "../model/scenario.ts";
+import { hitsPrimary, type Scenario } from "../model/scenario.ts";
 import { quoteOutputs } from "../observe/exit-logs.ts";
 import type { Recorder } from "../observe/recorder.ts";
-import { writeScenario } from "../plan/experiment.ts";
+import { findStore, writeScenario } from "../plan/experiment.ts";
+import { redactOwnLoad } from "../plan/own-load.ts";
+import { chooseNodes } from "./choose-nodes.ts";
 import { listPodRows } from "./pod-rows.ts";
 import { isVague, judgeCauses, listFlaws, reportNoRun, type ScenarioResult } from "./result.ts";
 import type { WorkTracker } from "./work.ts";
 
-const CREDENTIAL_HEADER = /auth|cookie|token|key|secret|password/i;
+const CREDENTIAL_NAME = /auth|cookie|token|key|secret|password/i;
 
 export interface ScenarioDeps {
   config: CheckConfig;
@@ -37,6 +44,12 @@ export interface ScenarioDeps {
   work: WorkTracker | undefined;
   /** The names of the running workers. */
   workers: readonly string[];
+  /** The workers of each zone. */
+  zones: readonly (readonly string[])[];
+  /** The namespaces of what `--with` has installed. */
+  supportingNamespaces: readonly string[];
+  /** Starts a pod that has requested the rest of a node's CPU, and resolves to what deletes it. */
+  startNeighbor: (node: string) => Promise<AsyncDisposable>;
   /** Runs an experiment once. */
   runExperiment: (input: ExperimentRun) => Promise<Outcome>;
 }
@@ -57,46 +70,44 @@ export interface VersionChange {
 }
 
 /**
- * Chooses the worker whose failure is most likely to show a flaw: one with all replicas of a
- * workload, or else the one with the most pods that requests depend on.
+ * Returns the nodes that a scenario hits, or none if it needs no choice of them.
+ * @returns undefined if it needs some, but none is suitable
  */
-function chooseLostNode(
-  { placement, workloads }: Copy,
-  { reached, requests }: Pick<Behavior, "reached" | "requests">,
-  workers: readonly string[],
-  pods: readonly Pod[],
-): string | undefined {
-  const listOn = (node: string) =>
-    pods.filter(({ spec, metadata }) => spec?.nodeName === node && !metadata.deletionTimestamp);
+function findNodes(
+  scenario: Scenario,
+  copy: Copy,
+  deps: ScenarioDeps,
+): readonly string[] | undefined {
+  const { behavior, recorder, workers, zones } = deps;
+  const pods = recorder.view.pods.lister.list();
+  const singles = workers.map((node) => [node]);
+  const store = findStore({ scenario, behavior });
 
-  const score = (node: string) =>
-    workloads.reduce((sum, workload) => {
-      if (!reached.includes(workload.id)) return sum;
-      const { length } = listOn(node).filter((pod) =>
-        isPlacedAs(workload, placement, findOwner(pod)),
-      );
-      return sum + (length >= workload.replicas ? 100 * length : length);
-    }, 0);
-
-  // Avoid the node of the cluster's Ingress proxy. The proxy has one replica, so losing it would
-  // fail requests whatever the application does.
-  const isProxied = requests.some(({ route }) => route.kind !== "Service");
-  const hasProxy = (node: string) =>
-    listOn(node).some(
-      ({ metadata }) =>
-        metadata.namespace === "kube-system" && metadata.labels?.["k8s-app"] === "ingress",
-    );
-  const [node] = workers
-    .filter((each) => score(each) > 0 && !(isProxied && hasProxy(each)))
-    .sort((a, b) => score(b) - score(a));
-  return node;
+  switch (scenario.type) {
+    case "cpu-starvation":
+    case "power-failure":
+      return chooseNodes(copy, behavior, singles, pods);
+    case "zone-failure":
+      return chooseNodes(copy, behavior, zones, pods);
+    case "primary-power-failure":
+      if (!store || store.primary) return [];
+      return chooseNodes(copy, { ...behavior, reached: store.workloads }, singles, pods);
+    default:
+      return [];
+  }
 }
+
+/** Returns the requests of a run. The operations of a client count too, unless it writes to a data store. */
+export const listRequests = ({ observations }: Run, { hasStore = false } = {}): Sample[] =>
+  observations.series
+    .filter(({ kind }) => kind === "http" || (kind === "workload" && !hasStore))
+    .flatMap((series) => countedSamples(series, observations));
 
 function collectEvidence(
   scenario: Scenario,
   { placement, workloads }: Copy,
   run: Run,
-  lostNode: string | undefined,
+  nodes: readonly string[],
   { behavior, config, recorder }: ScenarioDeps,
 ): Omit<Evidence, "requests" | "failures" | "release" | "work"> {
   const { steadyMs, injectedMs: startMs, endMs, faultsEndedMs = endMs } = run.observations;
@@ -127,7 +138,9 @@ function collectEvidence(
     startMs,
     faultEndMs: faultsEndedMs,
     endMs,
-    lostNode,
+    nodes,
+    store: findStore({ scenario, behavior }),
+    writes: run.workloads[0],
     blocked: run.problems.filter(({ blocked }) => blocked),
     hasRecovered: run.hasRecovered,
     requestTimeoutMs: durationToMs(config.limits.timeout),
@@ -137,7 +150,7 @@ function collectEvidence(
 function redactHeaders(headers: Record<string, string> = {}): Record<string, string> {
   const entries = Object.entries(headers).map(([name, value]) => [
     name,
-    CREDENTIAL_HEADER.test(name) ? "REDACTED" : value,
+    CREDENTIAL_NAME.test(name) ? "REDACTED" : value,
   ]);
   return Object.fromEntries(entries);
 }
@@ -162,7 +175,20 @@ function redact(behavior: Behavior): Behavior {
       },
     };
   });
-  return { ...behavior, requests };
+  const stores = behavior.stores.map((store) => ({
+    ...store,
+    env: store.env.map((each) =>
+      each.value && CREDENTIAL_NAME.test(each.name) ? { ...each, value: "REDACTED" } : each,
+    ),
+  }));
+  return { ...behavior, requests, stores };
+}
+
+function countWrites({ writes, anomalies, downtimeMs, unproven }: ClientWorkloadResult) {
+  const loss = anomalies.find(({ kind }) => kind === "lost");
+  // Without a final read, a loss would have gone unnoticed.
+  const lost = loss?.operations.length ?? (unproven.length > 0 ? undefined : 0);
+  return { acknowledged: writes.ok, lost, downtimeMs: Math.round(downtimeMs) };
 }
 
 /** Returns whether a lack of CPU looks the same as a cause. A starting pod takes CPU from the others. */
@@ -193,23 +219,32 @@ export async function runScenario(
   deps: ScenarioDeps,
   change?: VersionChange,
 ): Promise<Omit<ScenarioResult, "wasAlone" | "durationMs">> {
-  const { behavior, config, recorder, workers } = deps;
+  const { behavior, config, recorder, supportingNamespaces } = deps;
 
-  const isPowerFailure = scenario.type === "power-failure";
-  const pods = recorder.view.pods.lister.list();
-  const lostNode = isPowerFailure ? chooseLostNode(copy, behavior, workers, pods) : undefined;
-  if (isPowerFailure && !lostNode) {
-    const remark = "its pods only run on control plane nodes, or next to the Ingress proxy";
+  const nodes = findNodes(scenario, copy, deps);
+  if (!nodes) {
+    const remark =
+      "its pods only run on control plane nodes, or next to the cluster's DNS or Ingress proxy";
     return reportNoRun(scenario, remark);
   }
+  const [starved] = scenario.type === "cpu-starvation" ? nodes : [];
+  await using neighbor = starved ? await deps.startNeighbor(starved) : undefined;
 
-  const input = { scenario, workloads: copy.workloads, behavior, config, lostNode };
+  const input = {
+    scenario,
+    workloads: copy.workloads,
+    behavior,
+    config,
+    nodes,
+    supportingNamespaces,
+  };
   // The report shows a second version of the experiment, with the original namespaces and without
   // credentials.
   const text = writeScenario({ ...input, placement: copy.placement });
   const reportedText = writeScenario({
     ...input,
     behavior: redact(behavior),
+    config: { ...config, load: config.load && redactOwnLoad(config.load) },
     placement: AS_WRITTEN,
   });
   const jobs: Job[] = [];
@@ -219,23 +254,26 @@ export async function runScenario(
     applyManifests: change?.apply,
     onAcknowledged: (id) => jobs.push(id),
   });
-  // A change of the version can't be repeated without the manifests, which may have Secrets.
-  const runFields = { outcome, ...(!change && { experiment: reportedText }) };
+  // A change of the version can't be repeated without the manifests, which may have Secrets, nor a
+  // lack of CPU without the neighbor.
+  const runFields = { outcome, ...(!change && !neighbor && { experiment: reportedText }) };
   const [run] = outcome.runs;
   if (!run || run.aborted) {
     return { ...reportNoRun(scenario, outcome.reasons.join("; ")), ...runFields };
   }
 
-  const samples = run.observations.series
-    .filter(({ kind }) => kind === "http")
-    .flatMap((series) => countedSamples(series, run.observations));
+  const hasStore = hitsPrimary(scenario.type);
+  const samples = listRequests(run, { hasStore });
   const failures = samples.filter(isFailure);
   const { release, workloads = copy.workloads } = (await change?.observe()) ?? {};
   // An application that stays down has a finding anyway, and can't be asked.
-  const work = run.hasRecovered ? await deps.work?.follow(jobs, { ...copy, workloads }) : undefined;
+  const work =
+    run.hasRecovered && !hasStore
+      ? await deps.work?.follow(jobs, { ...copy, workloads })
+      : undefined;
   const evidence = {
     work,
-    ...collectEvidence(scenario, { ...copy, workloads }, run, lostNode, deps),
+    ...collectEvidence(scenario, { ...copy, workloads }, run, nodes, deps),
     release: release && {
       ...release,
       rejections: release.rejections.map((each) => ({
@@ -262,6 +300,8 @@ export async function runScenario(
         duplicated: work.duplicated.length,
       },
     }),
+    writes: evidence.writes && countWrites(evidence.writes),
+    hasKeptUnsyncedWrites: hasStore && unsyncedWrites(run.impacts)?.wereLost === "none",
     isDown: !run.hasRecovered && evidence.blocked.length === 0,
     pods: listPodRows(evidence),
   };

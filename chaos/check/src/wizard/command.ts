@@ -1,20 +1,13 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
-import { errorMessage } from "@flotilla/base";
-import { connectApi } from "@flotilla/chaos-runner";
 import { formatRunCommand } from "@flotilla/chaos-runner/commands";
 import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
 import type { Context } from "@flotilla/cluster-client/context.ts";
-import { getAdminKubeconfig } from "@flotilla/cluster-client/context-files.ts";
-import {
-  type CommonOptions,
-  readSettings,
-  type Settings,
-} from "@flotilla/cluster-client/settings.ts";
+import { type CommonOptions, readSettings } from "@flotilla/cluster-client/settings.ts";
 import { AnswerError } from "./answer-error.ts";
-import { findApps } from "./app.ts";
-import { create, type FlagValues, type Prompt } from "./wizard.ts";
+import { compose } from "./compose.ts";
+import { complete, type FlagValues, type Prompt } from "./wizard.ts";
 
 export interface NewExperimentOptions extends CommonOptions, Omit<FlagValues, "name" | "duration"> {
   /** The file to write. By default, it is named after the experiment. */
@@ -43,34 +36,11 @@ export async function createExperiment(
     ? createInterface({ input: process.stdin, output: process.stdout })
     : undefined;
   const prompt: Prompt = terminal && ((question) => terminal.question(question));
-  const apps = (namespace: string) => findClusterApps(context, settings, namespace);
-  const { name, text, note } = await create(provided, prompt, apps).finally(() =>
-    terminal?.close(),
-  );
+  const completed = await complete(provided, prompt).finally(() => terminal?.close());
 
-  const path = options.file ? resolve(options.file) : `${name}.yaml`;
+  const path = options.file ? resolve(options.file) : `${completed.name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
-  writeFileSync(path, text, { flag: "wx" });
-  print(`${note}Wrote ${path}. Run it with: ${formatRunCommand(hostEnv, settings)} ${path}\n`);
+  writeFileSync(path, compose(completed), { flag: "wx" });
+  print(`Wrote ${path}. Run it with: ${formatRunCommand(hostEnv, settings)} ${path}\n`);
   context.printErr(formatFileHint(hostEnv, resolve(path)));
-}
-
-async function findClusterApps({ clock }: Context, settings: Settings, namespace: string) {
-  const kubeconfig = getAdminKubeconfig(settings);
-  if (!existsSync(kubeconfig)) {
-    throw new AnswerError(
-      "a cluster is required to look up your application; create one with: flotilla up",
-    );
-  }
-
-  const api = connectApi(clock, kubeconfig);
-  try {
-    return await findApps(api, namespace);
-  } catch (cause) {
-    throw new AnswerError(`failed to list the cluster's applications: ${errorMessage(cause)}`, {
-      cause,
-    });
-  } finally {
-    api.close();
-  }
 }

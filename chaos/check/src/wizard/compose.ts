@@ -1,8 +1,8 @@
 import { assert } from "@flotilla/base";
-import { buildTemplate, isOperation, workflow, writeExperiment } from "@flotilla/chaos-experiment";
+import { buildTemplate, workflow, writeExperiment } from "@flotilla/chaos-experiment";
 import { FAULTS, type FaultName } from "@flotilla/faults";
 
-/** The answers to `flotilla chaos new` when the target is a cluster component. */
+/** The answers to `flotilla chaos new`. */
 export interface Answers {
   name: string;
   target: string;
@@ -60,16 +60,9 @@ export const TARGETS: Readonly<Record<string, Target>> = {
 const PRESENT_TENSE: Record<string, string> = { was: "is", had: "has", lost: "loses" };
 
 /** Says what happens to a fault's target, in the words of its report: "is paused". */
-export const describeAction = (action: FaultName): string =>
+const describeAction = (action: FaultName): string =>
   FAULTS[action].predicate?.replace(/^\w+/, (verb) => PRESENT_TENSE[verb] ?? verb) ??
   `has the fault ${action}`;
-
-/** Names what a fault on a pod happens to. */
-export function describeSubject(action: FaultName, pod: string): string {
-  if (action === "maintenance") return "each worker";
-  if (action === "power-off" || action === "drain") return `the node of ${pod}`;
-  return isOperation(action) && action !== "evict" ? `the workload of ${pod}` : pod;
-}
 
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
@@ -104,10 +97,3 @@ export function compose(answers: Answers): string {
     expect: { recovery, ...expect },
   });
 }
-
-/** Injects a fault into one of the selected pods. */
-export const podFault = (action: FaultName, duration: string, selector: object): object =>
-  workflow(
-    duration,
-    buildTemplate(action, "pods", action === "maintenance" ? {} : { mode: "one", selector }),
-  );

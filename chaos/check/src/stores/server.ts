@@ -55,14 +55,38 @@ export class Server {
    * the pod's init scripts and mounted ConfigMaps.
    */
   get configuration(): string {
-    const { initContainers = [], volumes = [] } = this.pod.spec ?? {};
+    const { initContainers = [] } = this.pod.spec ?? {};
     const variables = (this.container.env ?? []).map(({ name, value = "" }) => `${name}=${value}`);
-    const files = volumes.flatMap(({ configMap }) =>
-      Object.values(this.inventory.configMaps.get(configMap?.name ?? "") ?? {}),
-    );
+    const files = this.listConfigFiles().map(({ text }) => text);
     return [this.commandLine, ...variables, ...initContainers.map(formatCommandLine), ...files]
       .join("\n")
       .replaceAll(/^\s*#.*$/gm, "");
+  }
+
+  /** Returns the command line, followed by the scripts of ConfigMaps that it names. */
+  get startScript(): string {
+    const { commandLine } = this;
+    const scripts = this.listConfigFiles().filter(
+      ({ key }) => key.endsWith(".sh") && commandLine.includes(key),
+    );
+    return [commandLine, ...scripts.map(({ text }) => text)].join("\n");
+  }
+
+  /** Returns the entries of the ConfigMaps that the pod mounts. */
+  listConfigFiles(): { name: string; key: string; text: string }[] {
+    return (this.pod.spec?.volumes ?? []).flatMap(({ configMap: { name = "" } = {} }) =>
+      Object.entries(this.inventory.configMaps.get(name) ?? {}).map(([key, text]) => ({
+        name,
+        key,
+        text,
+      })),
+    );
+  }
+
+  /** Returns the pod's own DNS name with a port, if a headless Service gives it one. */
+  findAddress(port: number): string | undefined {
+    const { hostname, subdomain } = this.pod.spec ?? {};
+    return hostname && subdomain ? `${hostname}.${subdomain}:${port}` : undefined;
   }
 
   /**
@@ -134,6 +158,12 @@ export class Server {
     if (configMapKeyRef) {
       return literal(configMaps.get(configMapKeyRef.name ?? "")?.[configMapKeyRef.key]);
     }
+    // The kubelet only expands the variables that come earlier, so this ends.
+    const { env = [] } = this.container;
+    const [, referenced] = /^\$\((\w+)\)$/.exec(own?.value ?? "") ?? [];
+    const isEarlier =
+      own && env.findLastIndex(({ name }) => name === referenced) < env.indexOf(own);
+    if (referenced && isEarlier) return this.variable(referenced);
     if (own) return literal(own.value);
     const sources = (this.container.envFrom ?? []).filter(({ prefix = "" }) =>
       variable.startsWith(prefix),

@@ -1,6 +1,8 @@
 import { isNonEmpty, type NonEmpty } from "@flotilla/base";
+import { patchContainer } from "../../diagnoses/patches.ts";
+import type { Weakness } from "../../model/data-store.ts";
+import { type Detector, UntestableError } from "../detector.ts";
 import { findInstance, Server, type Setting } from "../server.ts";
-import { type Detector, refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 6379;
@@ -9,9 +11,17 @@ const PASSWORD_VARIABLES = ["REDIS_PASSWORD", "VALKEY_PASSWORD", "REDISCLI_AUTH"
 /** Sentinel's default for down-after-milliseconds. */
 const DOWN_AFTER_MS = 30_000;
 const IMAGE = /^(redis|valkey)(-sentinel|-cluster|-stack|-stack-server)?$/;
+const PROGRAM = /\b(redis|valkey)-(server|sentinel)\b/;
+
+/** See https://redis.io/docs/latest/operate/oss_and_stack/management/replication/. */
+const ASYNCHRONOUS: Weakness = {
+  text: "Redis acknowledges a write before any replica has it, which no setting prevents",
+  advice:
+    "min-replicas-to-write and min-replicas-max-lag limit the loss to a few seconds. To lose less, let clients confirm their writes with WAIT.",
+};
 
 export const isSentinel = (server: Server): boolean =>
-  IMAGE.test(server.imageName) &&
+  (IMAGE.test(server.imageName) || PROGRAM.test(server.commandLine)) &&
   (server.declaredPorts.includes(SENTINEL_PORT) ||
     /sentinel/.test(`${server.container.name} ${server.imageName}`) ||
     /--sentinel\b|^\S+-sentinel\b/.test(server.commandLine));
@@ -21,49 +31,76 @@ export const redis: System = {
   name: "redis",
   title: "Redis",
   image: IMAGE,
+  program: PROGRAM,
   port: PORT,
-  async propose(servers, detector) {
+  propose(servers, detector) {
     const [server] = servers;
     const { imageName, configuration } = server;
     if (imageName.endsWith("-cluster") || /cluster-enabled\s+"?yes/.test(configuration)) {
-      refuseUnsupported("the client doesn't support Redis Cluster");
+      throw new UntestableError("the client doesn't support Redis Cluster");
     }
     if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration)) {
-      refuseUnsupported("the server uses TLS");
+      throw new UntestableError("the server uses TLS");
     }
 
     // redis-ha calls it AUTH.
     const setting = server.setting(...PASSWORD_VARIABLES, "AUTH");
-    const password = await detector.password(server, setting);
-    const port = detector.port(server, PORT);
+    const password = detector.findPassword(server, setting);
+    const port = detector.findPort(server, PORT);
 
     const sentinels = findSentinels(servers);
     if (!isNonEmpty(sentinels)) {
-      const route = await detector.routeToPrimary(servers, port);
+      const route = detector.findPrimary(servers, port);
       return {
-        workload: { redis: { host: route.service, port: route.port, password } },
-        primary: { service: route.service },
+        client: { redis: { host: route.service, port: route.port, password } },
+        primary: route.endpoints.length === 1 ? { service: route.service } : undefined,
+        weakness: findUnsyncedWrites(server, detector),
       };
     }
 
     if (password && !setting) {
-      refuseUnsupported(
+      throw new UntestableError(
         "no variable of the server has the password, with which redis-cli could ask for its role",
       );
     }
 
-    const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
+    const { host, sentinel, failoverSeconds } = proposeSentinel(sentinels, detector);
     const primary = {
       container: server.container.name,
       command: ["sh", "-c", roleCommand(server, port, setting)],
     };
     return {
-      workload: { singlePrimary: true, redis: { host, password, sentinel } },
+      client: { singlePrimary: true, redis: { host, password, sentinel } },
       primary,
       failoverSeconds,
+      weakness: ASYNCHRONOUS,
     };
   },
 };
+
+/** See https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/. */
+function findUnsyncedWrites(server: Server, { workload }: Detector): Weakness | undefined {
+  const { configuration, container } = server;
+  const hasLog = /\bappendonly\s+["']?yes/.test(configuration);
+  if (hasLog && /\bappendfsync\s+["']?always/.test(configuration)) return undefined;
+
+  // The entrypoint of the official images passes options on to the server.
+  const { command, args = [], image = "" } = container;
+  const takesOptions = command ? PROGRAM.test(command[0] ?? "") : !image.includes("bitnami");
+  // The patch has to repeat the other arguments, and reports show it.
+  const hasPassword = /(pass|auth|user)\s+(?!\$\()/.test(args.join(" "));
+  const options = ["--appendonly", "yes", "--appendfsync", "always"];
+  const patch = patchContainer(workload, container, { args: [...args, ...options] });
+  return {
+    text: `the manifests don't set ${hasLog ? "appendfsync always" : "appendonly yes"}, and the default permits that`,
+    advice:
+      "Set appendonly yes and appendfsync always, so that each write waits for the disk. If it is only a cache, accept the loss.",
+    cure:
+      takesOptions && !hasPassword
+        ? { change: "appendonly yes and appendfsync always", patches: [patch] }
+        : undefined,
+  };
+}
 
 /**
  * Returns the Sentinels that monitor these servers. They are either sidecars, or separate pods with
@@ -81,20 +118,17 @@ function findSentinels([{ pod, inventory }]: NonEmpty<Server>): Server[] {
     (sentinel) => findInstance(sentinel.pod) === undefined || findInstance(pod) === undefined,
   );
   if (own.length === 0 && unrelated) {
-    refuseUnsupported(
+    throw new UntestableError(
       `no label such as app.kubernetes.io/instance tells whether the Sentinel ${unrelated.pod.metadata.name} monitors these servers`,
     );
   }
   return own;
 }
 
-async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector) {
+function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector) {
   const { configuration } = sentinel;
-  detector.notes.push(
-    `Sentinel runs in the container ${sentinel.container.name} of ${sentinel.pod.metadata.name}.`,
-  );
-  const { service, port } = await detector.route(
-    sentinel.routesTo(detector.port(sentinel, SENTINEL_PORT)),
+  const { service, port } = detector.findRoute(
+    sentinel.routesTo(detector.findPort(sentinel, SENTINEL_PORT)),
     "the Sentinels",
   );
 
@@ -102,18 +136,14 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
     sentinel.value("REDIS_MASTER_SET", "MASTER_GROUP_NAME") ??
     /sentinel (?:monitor|down-after-milliseconds) ([-\w.]+) /.exec(configuration)?.[1];
   const masterName = configured ?? "mymaster";
-  detector.notes.push(
-    configured
-      ? `Its configuration calls the primary ${masterName}.`
-      : `Its name for the primary wasn't found. The file has the usual ${masterName}; check masterName.`,
-  );
+  if (!configured) detector.notes.push(`They ask Sentinel for the usual name ${masterName}.`);
 
   const setting = sentinel.setting(
     "REDIS_SENTINEL_PASSWORD",
     "SENTINELAUTH",
     ...PASSWORD_VARIABLES,
   );
-  const password = setting && detector.reference("Sentinel password", setting);
+  const password = setting && detector.refer("Sentinel password", setting);
 
   const downAfterMs = Number(
     /down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS,

@@ -2,6 +2,7 @@ import {
   ConfigMaps,
   type EndpointSlice,
   EndpointSlices,
+  type KubeObject,
   type Pod,
   Pods,
   Secrets,
@@ -12,7 +13,7 @@ import {
 import { SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 
-/** The objects of a namespace from which an application is recognized. */
+/** The objects of a namespace from which data stores are recognized. */
 export interface Inventory {
   /** The namespace's pods, except those that have terminated or are being deleted. */
   pods: Stored<Pod>[];
@@ -21,9 +22,15 @@ export interface Inventory {
   configMaps: Map<string, Record<string, string>>;
   /** The keys of each Secret. Its values aren't kept, so that they can't end up in a file. */
   secretKeys: Map<string, string[]>;
+  /** The namespace's custom resources, as the manifests have them. */
+  customResources: readonly KubeObject[];
 }
 
-export async function readInventory(api: ApiClient, namespace: string): Promise<Inventory> {
+export async function readInventory(
+  api: ApiClient,
+  namespace: string,
+  customResources: readonly KubeObject[],
+): Promise<Inventory> {
   const [pods, services, slices, configMaps, secrets] = await Promise.all([
     api.list(Pods, { namespace }),
     api.list(Services, { namespace }),
@@ -36,6 +43,7 @@ export async function readInventory(api: ApiClient, namespace: string): Promise<
       ({ metadata, status }) =>
         !metadata.deletionTimestamp && status?.phase !== "Succeeded" && status?.phase !== "Failed",
     ),
+    customResources,
     services: services.items,
     slices: slices.items,
     configMaps: new Map(configMaps.items.map(({ metadata, data = {} }) => [metadata.name, data])),

@@ -1,5 +1,5 @@
+import { type Detector, UntestableError } from "../detector.ts";
 import type { Server } from "../server.ts";
-import { type Detector, refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 4222;
@@ -10,24 +10,31 @@ export const nats: System = {
   name: "nats",
   title: "NATS",
   image: /^nats(-server)?$/,
+  program: /\bnats-server\b/,
   port: PORT,
-  async propose(servers, detector) {
+  propose(servers, detector) {
     const [server] = servers;
     if (!/\bjetstream\b|\s--?js\b/.test(server.configuration)) {
-      refuseUnsupported("neither its arguments nor its ConfigMaps enable JetStream");
+      throw new UntestableError("neither its arguments nor its ConfigMaps enable JetStream");
     }
     if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) {
-      refuseUnsupported("the server uses TLS");
+      throw new UntestableError("the server uses TLS");
     }
-    const addresses = await detector.addresses(servers, detector.port(server, PORT));
+    const addresses = detector.listAddresses(servers, detector.findPort(server, PORT));
     return {
-      workload: {
+      client: {
         nats: {
           servers: addresses,
           replicas: Math.min(servers.length, MAX_REPLICAS),
           ...findLogin(server, detector),
         },
       },
+      weakness: /\bsync(_interval)?"?\s*[:=]\s*"?always/.test(server.configuration)
+        ? undefined
+        : {
+            text: "the manifests don't set JetStream's sync_interval, and its default of two minutes permits that",
+            advice: "Set sync_interval: always in the block jetstream, which needs NATS 2.10.",
+          },
     };
   },
 };
@@ -38,11 +45,11 @@ export const nats: System = {
  */
 function findLogin(server: Server, detector: Detector): { token?: string } {
   const variable = /(?:\btoken"?\s*[:=]|--auth)[=\s]*\$\(?(\w+)/.exec(server.configuration)?.[1];
-  const setting = variable && server.setting(variable);
-  if (setting) return { token: detector.reference("token", setting) };
+  const { password: secret } = detector.given;
+  const setting = secret ? { variable: "", secret } : variable && server.setting(variable);
+  if (setting) return { token: detector.refer("token", setting) };
   if (/\b(authorization|accounts|operator)"?\s*[:={]|--(user|auth)\b/.test(server.configuration)) {
-    refuseUnsupported("the server requires credentials other than a token from a variable");
+    throw new UntestableError("the server requires credentials other than a token from a variable");
   }
-  detector.notes.push("Clients send no credentials, because the configuration requires none.");
   return {};
 }

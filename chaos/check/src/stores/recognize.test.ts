@@ -16,8 +16,12 @@ import { readExperiment, SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { parse } from "yaml";
-import { findApps } from "./app.ts";
-import { create, type FlagValues, type Prompt } from "./wizard.ts";
+import { readWorkloads } from "../copies/workloads.ts";
+import { type DataStoreConfig, readConfig } from "../input/config.ts";
+import { writeScenario } from "../plan/experiment.ts";
+import { listScenarios, selectScenarios } from "../plan/scenarios.ts";
+import { BASELINE } from "../testing/fixtures.ts";
+import { findDataStores } from "./recognize.ts";
 
 type Labels = Record<string, string>;
 const SECRET_VALUE = "aHVudGVyMg==";
@@ -45,13 +49,21 @@ class Namespace {
     own: Labels[],
     spec: { containers: object[]; [field: string]: unknown },
   ): this {
-    this.seed(StatefulSets, name, { spec: { template: { metadata: { labels } } } });
+    this.seed(StatefulSets, name, {
+      spec: {
+        replicas: own.length,
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec },
+      },
+    });
     for (const [i, more] of own.entries()) {
       const hostname = `${name}-${i}`;
       this.seed(Pods, hostname, {
         metadata: {
           labels: { ...labels, ...more, "controller-revision-hash": "1" },
-          ownerReferences: [{ kind: "StatefulSet", uid: name }],
+          ownerReferences: [
+            { apiVersion: "apps/v1", kind: "StatefulSet", name, uid: name, controller: true },
+          ],
         },
         spec: { ...spec, hostname, subdomain: name, nodeName: `worker${i + 1}` },
         status: { podIP: `10.0.0.${this.api.all(Pods).length}` },
@@ -82,19 +94,36 @@ class Namespace {
     return this.seed(ConfigMaps, "config", { data: { file: text } });
   }
 
-  /** Resolves to the spec as it is written, which must be valid. */
-  async create(provided: FlagValues, prompt?: Prompt) {
-    const { text, note } = await create(provided, prompt, (namespace) =>
-      findApps(this.api, namespace),
+  async recognize(given: DataStoreConfig[] = [], objects: KubeObject[] = []) {
+    const placement = { namespaces: new Map([["default", "default"]]) };
+    const workloads = await readWorkloads(this.api, placement, this.api.all(Pods));
+    const copy = { placement, workloads };
+    return { copy, ...(await findDataStores(copy, objects, given, this.api)) };
+  }
+
+  /** Resolves to the first data store and the experiment of its isolation. All experiments must be valid. */
+  async plan(given: DataStoreConfig[] = [], objects: KubeObject[] = []) {
+    const { copy, stores, untested } = await this.recognize(given, objects);
+    const [store] = stores;
+    assert.ok(store, untested[0]?.reason);
+    const traffic = { requests: [], calls: [], reached: [], consumers: [], stores: [store] };
+    const behavior = { ...traffic, baseline: BASELINE, startupMs: 0, idlePorts: [] };
+    const input = { ...copy, behavior, config: readConfig(undefined, []), nodes: ["worker1"] };
+
+    const specs = selectScenarios(listScenarios(copy.workloads, traffic), ["primary"]).map(
+      (scenario) => {
+        const text = writeScenario({ ...input, scenario });
+        readExperiment(text, scenario.name);
+        assert.ok(!text.includes(SECRET_VALUE) && !text.includes("hunter2"));
+        return parse(text).spec;
+      },
     );
-    readExperiment(text, "new.yaml");
-    assert.ok(!text.includes(SECRET_VALUE) && !text.includes("hunter2"));
-    const { spec } = parse(text);
+    const spec = specs[2] ?? specs[0];
     return {
-      note,
-      spec,
-      workload: spec.workloads?.[0],
-      role: spec.roles?.[0],
+      store,
+      count: specs.length,
+      workload: spec.workloads[0],
+      role: spec.roles[0],
       fault: spec.faults.templates[0],
     };
   }
@@ -122,7 +151,7 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
     env: [{ name: "REDIS_PASSWORD_FILE", value: "/secrets/redis-password" }],
     volumeMounts: [{ name: "secret", mountPath: "/secrets/" }],
   };
-  const { workload, role, fault, spec, note } = await new Namespace()
+  const { workload, role, fault, store } = await new Namespace()
     .secret("cache", "redis-password")
     .config(
       "# tls-port 6379\nsentinel monitor shop cache-node-0 6379 2\nsentinel down-after-milliseconds shop 60000",
@@ -137,7 +166,7 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
     })
     .service("cache-headless", release("cache"), "sentinel", HEADLESS)
     .service("cache", release("cache"), 26379)
-    .create({ app: "cache" });
+    .plan();
 
   const sentinel = { masterName: "shop", port: 26379, password: "$(SENTINEL_PASSWORD)" };
   assert.deepEqual(workload.redis, { host: "cache", password: "$(PASSWORD)", sentinel });
@@ -147,14 +176,8 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
     'REDISCLI_AUTH="$(cat "$REDIS_PASSWORD_FILE")" redis-cli role | grep -qx master',
   );
   assert.equal(role.labelSelector, "app.kubernetes.io/instance=cache");
-  assert.deepEqual(
-    [fault.untilFailover, fault.deadline, spec.expect.recovery],
-    ["primary", "150s", "5m"],
-  );
-  assert.match(
-    note,
-    /^Recognized Redis in cache-node-0, .*: the container redis has the image docker.io\/bitnami\/redis:7.2 and the port 6379/,
-  );
+  assert.deepEqual([fault.untilFailover, fault.deadline], ["primary", "2m30s"]);
+  assert.match(store.weakness?.text ?? "", /before any replica has it/);
 });
 
 test("Spotahome's Redis operator, whose Sentinels have pods of their own", async () => {
@@ -170,13 +193,12 @@ test("Spotahome's Redis operator, whose Sentinels have pods of their own", async
       containers: [container("sentinel", "redis:6", 26379)],
     })
     .service("sentinels", labels("sentinel"), 26379);
-  const { workload, role, note } = await namespace.create({ app: "rfr-a" });
+  const { workload, role, store } = await namespace.plan();
   assert.deepEqual(
     [workload.redis.host, role.labelSelector],
     ["sentinels", "component=redis,redisfailovers.databases.spotahome.com/name=a"],
   );
-  assert.match(note, /no password, because none was found.*name for the primary wasn't found/s);
-  await assert.rejects(namespace.create({ app: "sentinels" }), /has only Sentinels/);
+  assert.match(store.notes.join(" "), /No password was found.*the usual name mymaster/);
 });
 
 test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to another release", async () => {
@@ -200,12 +222,12 @@ test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to ano
     .service("db-primary-hl", labels("primary"), "postgresql", HEADLESS)
     .service("db-primary", labels("primary"), "postgresql")
     .service("db-read", labels("read"), "postgresql")
-    .create({ app: "db-read" });
+    .plan();
 
   assert.deepEqual(workload.postgres, {
     host: "db-primary",
     port: 1000,
-    username: "shop",
+    username: "$(USERNAME)",
     password: "$(PASSWORD)",
   });
   assert.deepEqual(role, {
@@ -218,7 +240,7 @@ test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to ano
 
 test("Zalando's operator, whose Service for the primary has no selector", async () => {
   const env = [fromSecret("PGPASSWORD_SUPERUSER", "postgres.acid", "password")];
-  const { workload, role, fault, note } = await new Namespace()
+  const { workload, role, fault, store } = await new Namespace()
     .secret("postgres.acid", "password")
     .statefulSet(
       "acid",
@@ -230,7 +252,7 @@ test("Zalando's operator, whose Service for the primary has no selector", async 
     )
     .service("acid", { "spilo-role": "master" }, 5432, { selector: undefined })
     .service("acid-repl", { "spilo-role": "replica" }, 5432)
-    .create({ app: "acid" });
+    .plan();
 
   assert.deepEqual(workload.postgres, {
     host: "acid",
@@ -242,11 +264,17 @@ test("Zalando's operator, whose Service for the primary has no selector", async 
     [role.labelSelector, role.service, fault.networkChaos.externalTargets],
     ["cluster-name=acid", "acid", ["kubernetes.default"]],
   );
-  assert.match(note, /Patroni manages it/);
+  assert.match(store.weakness?.text ?? "", /synchronous_mode_strict/);
 });
 
 test("CloudNativePG, whose pods have no credentials", async () => {
-  const { workload } = await new Namespace()
+  const cluster = (spec: object) => ({
+    apiVersion: "postgresql.cnpg.io/v1",
+    kind: "Cluster",
+    metadata: { name: "pg", namespace: "default" },
+    spec,
+  });
+  const namespace = new Namespace()
     .secret("pg-app", "username", "password", "dbname")
     .statefulSet(
       "pg",
@@ -257,8 +285,11 @@ test("CloudNativePG, whose pods have no credentials", async () => {
       },
     )
     .service("pg-r", { "cnpg.io/cluster": "pg" }, 5432)
-    .service("pg-rw", { "cnpg.io/instanceRole": "primary" }, 5432)
-    .create({ app: "pg-rw" });
+    .service("pg-rw", { "cnpg.io/instanceRole": "primary" }, 5432);
+  const { workload, store } = await namespace.plan([], [cluster({})]);
+  assert.equal(store.weakness?.cure?.change, "synchronous replication");
+  const safe = await namespace.plan([], [cluster({ postgresql: { synchronous: { number: 1 } } })]);
+  assert.equal(safe.store.weakness, undefined);
   assert.deepEqual(workload.postgres, {
     host: "pg-rw",
     port: 5432,
@@ -272,22 +303,17 @@ test("CloudNativePG, whose pods have no credentials", async () => {
 const simple = (main: object, more = {}, own: Labels[] = THREE) =>
   new Namespace().statefulSet("db", { app: "db" }, own, { containers: [main], ...more });
 
-test("etcd's members are addressed by name, and every action gives a valid file", async () => {
-  const namespace = simple(
-    container("etcd", "quay.io/coreos/etcd:v3.5", 2379, {
-      envFrom: [{ secretRef: { name: "auth" } }],
-    }),
-  );
-  namespace.secret("auth", "ETCD_ROOT_PASSWORD");
-  for (const action of ["partition", "power-off", "pod-kill", "pause", "isolate", "delay"]) {
-    const { workload, spec } = await namespace.create({ app: "db", action });
-    assert.deepEqual(workload.etcd, {
-      endpoints: ["db-0.db:2379", "db-1.db:2379", "db-2.db:2379"],
-      username: "root",
-      password: "$(PASSWORD)",
-    });
-    assert.deepEqual(spec.explore.targets, [{ namespace: "default", labelSelector: "app=db" }]);
-  }
+test("etcd's members are addressed by name, and any one is hit", async () => {
+  const etcd = container("etcd", "quay.io/coreos/etcd:v3.5", 2379, {
+    envFrom: [{ secretRef: { name: "auth" } }],
+  });
+  const { workload, role, count } = await simple(etcd).secret("auth", "ETCD_ROOT_PASSWORD").plan();
+  assert.deepEqual(workload.etcd, {
+    endpoints: ["db-0.db:2379", "db-1.db:2379", "db-2.db:2379"],
+    username: "root",
+    password: "$(PASSWORD)",
+  });
+  assert.deepEqual([role, count], [undefined, 4]);
 });
 
 test("NATS needs JetStream, and its token comes from the variable that the configuration names", async () => {
@@ -297,7 +323,7 @@ test("NATS needs JetStream, and its token comes from the variable that the confi
     })
       .secret("auth", "t")
       .config(config)
-      .create({ app: "db" });
+      .plan();
   const { workload } = await nats('{"jetstream": {}, "authorization": {"token": $T}}');
   assert.deepEqual(
     [workload.nats.token, workload.nats.replicas, workload.env],
@@ -307,77 +333,100 @@ test("NATS needs JetStream, and its token comes from the variable that the confi
   await assert.rejects(nats("jetstream {}\nauthorization { user: a }"), /requires credentials/);
 });
 
-test("an unknown image on a known port is asked about", async () => {
-  const namespace = simple(container("db", "example.com/our-db", 5432), {}, [{}]).service(
-    "db",
-    { app: "db" },
-    5432,
-  );
+const CLAIM = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+const single = (main: object, port: number, more: object = CLAIM) =>
+  simple(main, more, [{}]).service("db", { app: "db" }, port);
 
-  await assert.rejects(
-    namespace.create({ app: "db" }),
-    /--system postgres .*our-db, which is unknown, but the port 5432.*\n.*--system none/,
-  );
-  assert.equal(
-    (await namespace.create({ app: "db", system: "postgres" })).fault.physicalmachineChaos.nodeOf,
-    "primary",
-  );
-  assert.equal(
-    (await namespace.create({ app: "db", system: "none", action: "pod-kill" })).workload,
-    undefined,
-  );
+test("a port alone isn't a data store, unless the command or the check file says so", async () => {
+  const unknown = single(container("db", "example.com/our-db", 5432), 5432);
+  assert.deepEqual((await unknown.recognize()).stores, []);
+  await assert.rejects(unknown.recognize([{ workload: "db" }]), /set its type/);
+  await assert.rejects(unknown.recognize([{ workload: "bd" }]), /bd doesn't exist/);
+  assert.equal((await unknown.plan([{ workload: "db", type: "postgres" }])).count, 2);
 
-  await assert.rejects(
-    namespace.create({ app: "db", system: "redis" }),
-    /--system can't be "redis" here; use postgres, none/,
-  );
-  await assert.rejects(
-    namespace.create({ app: "db", system: "none", secret: "a/b" }),
-    /--secret does not apply/,
+  const command = ["mariadbd", "--innodb-flush-log-at-trx-commit=2"];
+  const { store } = await single(container("db", "ours", 3306, { command }), 3306).plan();
+  assert.equal(store.weakness?.text, "innodb_flush_log_at_trx_commit=2 permits that");
+});
+
+test("a client with a server's image is no data store", async () => {
+  const backup = { name: "backup", image: "postgres:17", command: ["pg_dump"] };
+  const { stores, untested, ephemeral } = await simple(backup, CLAIM, [{}]).recognize();
+  assert.deepEqual([stores, untested, ephemeral], [[], [], []]);
+});
+
+test("a single Redis needs a claim, and its cure keeps its arguments", async () => {
+  const redis = container("db", "redis:7", 6379, { args: ["--dir", "/data"] });
+  assert.deepEqual((await single(redis, 6379, {}).recognize()).ephemeral, [
+    { id: "db", title: "Redis" },
+  ]);
+  const { store } = await single(redis, 6379).plan();
+  assert.match(JSON.stringify(store.weakness?.cure), /"--dir","\/data","--appendonly","yes"/);
+});
+
+test("no patch repeats a password", async () => {
+  const redis = container("db", "redis:7", 6379, { args: ["--requirepass", "s3cret"] });
+  assert.equal((await single(redis, 6379).plan()).store.weakness?.cure, undefined);
+});
+
+test("a data store without a client is reported", async () => {
+  await assert.rejects(single(container("db", "mongo:8", 27017), 27017).plan(), /has no client/);
+});
+
+test("the cluster operator of RabbitMQ keeps the credentials in a Secret of its own", async () => {
+  const labels = { "app.kubernetes.io/name": "bus" };
+  const { workload } = await new Namespace()
+    .secret("bus-default-user", "username", "password")
+    .statefulSet("bus-server", labels, THREE, {
+      containers: [container("rabbitmq", "rabbitmq:4", 5672)],
+    })
+    .service("bus-nodes", labels, 5672, HEADLESS)
+    .service("bus", labels, 5672)
+    .plan();
+  assert.deepEqual(
+    [workload.rabbitmq.host, workload.env[1]],
+    ["bus", fromSecret("PASSWORD", "bus-default-user", "password")],
   );
 });
 
-test("a sidecar of a web server is asked about", async () => {
-  const containers = [container("web", "shop", 80), container("redis", "redis", 6379)];
-  await assert.rejects(
-    simple({}, { containers }).service("db", { app: "db" }, 80).create({ app: "db" }),
-    /none: send HTTP requests/,
-  );
+test("clients use the Service that the application names", async () => {
+  const web = {
+    name: "web",
+    image: "shop",
+    env: [{ name: "URL", value: "redis://db-headless:6379" }],
+  };
+  const { workload } = await single(container("db", "redis", 6379), 6379)
+    .service("db-headless", { app: "db" }, 6379, HEADLESS)
+    .statefulSet("web", { app: "web" }, [{}], { containers: [web] })
+    .plan();
+  assert.equal(workload.redis.host, "db-headless");
 });
 
-test("Services and Secrets that can't be told apart are asked about", async () => {
+test("Services and Secrets that can't be told apart must be named", async () => {
   const env = [fromSecret("A", "db", "admin-password"), fromSecret("B", "db", "app-password")];
   const namespace = simple(container("db", "postgres", 5432, { env }), {}, [{ n: "1" }, { n: "2" }])
     .secret("db", "admin-password", "app-password")
     .service("one", { n: "1" }, 5432)
     .service("two", { n: "2" }, 5432);
-  await assert.rejects(
-    namespace.create({ app: "db" }),
-    /leads to only the primary\? .*--service one .*db-0.*--service two/s,
-  );
-  await assert.rejects(
-    namespace.create({ app: "db", service: "two" }),
-    /--secret db\/admin-password .*--secret db\/app-password/s,
-  );
-  const inputs = ["", "two", "2"];
-  const { workload } = await namespace.create({ app: "db" }, async () => inputs.shift() ?? "");
+  await assert.rejects(namespace.plan(), /only the primary. Name one of one, two/);
+  const given = { workload: "db", service: "two" };
+  await assert.rejects(namespace.plan([given]), /key admin-password.*key app-password/);
+
+  const { workload } = await namespace.plan([
+    { ...given, password: { name: "db", key: "app-password" } },
+  ]);
   assert.deepEqual(
     [workload.postgres.host, workload.env],
     ["two", [fromSecret("PASSWORD", "db", "app-password")]],
   );
 });
 
-test("setups for which the file wouldn't work are refused", async () => {
-  const refused = (namespace: Namespace, why: RegExp) =>
-    assert.rejects(namespace.create({ app: "db" }), why);
+test("a setup to which the clients can't write is reported with the reason", async () => {
+  const refused = (namespace: Namespace, why: RegExp) => assert.rejects(namespace.plan(), why);
   await refused(simple(container("db", "bitnami/redis-cluster", 6379)), /Redis Cluster/);
   await refused(
     simple(container("db", "etcd", 2379, { args: ["--listen-client-urls=https://0.0.0.0:2379"] })),
     /uses TLS/,
-  );
-  await refused(
-    simple(container("db", "postgres", 5432)).service("db", { app: "db" }, 5432),
-    /no Service leads to only the primary/,
   );
   const shared = simple(container("db", "etcd", 2379)).statefulSet("web", { app: "db" }, [{}], {
     containers: [container("web", "shop", 80)],

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ClientWorkloadResult } from "@flotilla/chaos-runner";
+import type { Anomaly } from "@flotilla/checkers";
+import type { DataStore } from "../model/data-store.ts";
+import { createEvidence, createPod, createWorkload } from "../testing/fixtures.ts";
+import type { Evidence } from "./diagnosis.ts";
+import { diagnose } from "./index.ts";
+
+const STORE: DataStore = {
+  id: "db",
+  title: "PostgreSQL",
+  namespace: "shop",
+  workloads: ["db"],
+  labels: { app: "db" },
+  replicas: 3,
+  container: "db",
+  env: [],
+  notes: [],
+  client: {},
+};
+
+function isolate(kinds: Anomaly["kind"][], fields: Partial<Evidence> = {}, error?: string) {
+  const write = {
+    client: "0",
+    f: "add",
+    key: "k",
+    value: 1,
+    invokedMs: 0,
+    completedMs: 1,
+  } as const;
+  const writes: ClientWorkloadResult = {
+    name: "writes",
+    model: "set",
+    history: [error ? { ...write, type: "fail", error } : { ...write, type: "ok" }],
+    anomalies: kinds.map((kind) => ({ kind, summary: kind, operations: [] })),
+    unproven: [],
+    writes: { ok: 1, fail: 0, info: 0 },
+    downtimeMs: 0,
+  };
+  const workloads = [createWorkload("db", { pods: [createPod("db-0")] })];
+  return diagnose(
+    createEvidence("primary-isolation", "db", workloads, { store: STORE, writes, ...fields }),
+  );
+}
+
+test("each kind of anomaly is a finding, and a valid history has none", () => {
+  assert.deepEqual(isolate([]), []);
+  assert.deepEqual(
+    isolate(["lost", "two-primaries", "diverged"]).map(({ name }) => name),
+    ["lost-writes", "two-primaries", "wrong-data"],
+  );
+});
+
+test("a loss only names a setting if one is known, and its cure is tried", () => {
+  assert.equal(isolate(["lost"])[0]?.text, "lost");
+
+  const cure = { change: "fsync", patches: [] };
+  const weakness = { text: "fsync=off permits that", advice: "Turn it on.", cure };
+  const [cause] = isolate(["lost"], { store: { ...STORE, weakness } });
+  assert.deepEqual(
+    [cause?.text, cause?.hypotheses?.[0]?.change],
+    ["lost; fsync=off permits that", "fsync"],
+  );
+});
+
+test("writes that still fail in the end are a finding", () => {
+  const [cause] = isolate([], { hasRecovered: false }, "READONLY");
+  assert.equal(cause?.name, "writes-dont-resume");
+  assert.match(cause.text, /READONLY/);
+});

@@ -1,0 +1,77 @@
+// What happens to the writes that a data store has acknowledged.
+import type { Anomaly } from "@flotilla/checkers";
+import { defineDiagnosis, type Evidence, type Explanation } from "./diagnosis.ts";
+import { formatSeconds } from "./evidence.ts";
+import { explainsStuckPods } from "./restarts.ts";
+
+const listAnomalies = ({ writes }: Evidence, isOfKind: (kind: Anomaly["kind"]) => boolean) =>
+  writes?.anomalies.filter(({ kind }) => isOfKind(kind)) ?? [];
+
+/** Returns what the explanations of all anomalies share. A checker has seen them directly. */
+const describe = ({ scenario }: Evidence, text: string): Explanation => ({
+  workload: scenario.target,
+  failures: [],
+  isObserved: true,
+  text,
+});
+
+export const lostWrites = defineDiagnosis({
+  name: "lost-writes",
+  explain(evidence) {
+    const [loss] = listAnomalies(evidence, (kind) => kind === "lost");
+    if (!loss) return [];
+    const { weakness } = evidence.store ?? {};
+    if (!weakness) {
+      const advice =
+        "No setting in the manifests is known to permit this. Check that the data is on a volume, and that a write waits for the disk and for a replica.";
+      return [{ ...describe(evidence, loss.summary), advice }];
+    }
+
+    const { text, advice, cure } = weakness;
+    const found = describe(evidence, `${loss.summary}; ${text}`);
+    return [cure ? { ...found, hypotheses: [{ ...cure, advice }] } : { ...found, advice }];
+  },
+});
+
+export const twoPrimaries = defineDiagnosis({
+  name: "two-primaries",
+  explain: (evidence) =>
+    listAnomalies(evidence, (kind) => kind === "two-primaries").map(({ summary }) => ({
+      ...describe(evidence, summary),
+      advice:
+        "A primary must stop acknowledging writes before another is promoted. Let its writes wait for a replica, or let it give up its role sooner.",
+    })),
+});
+
+export const wrongData = defineDiagnosis({
+  name: "wrong-data",
+  explain(evidence) {
+    const anomalies = listAnomalies(
+      evidence,
+      (kind) => kind !== "lost" && kind !== "two-primaries",
+    );
+    if (anomalies.length === 0) return [];
+    const text = anomalies.map(({ summary }) => summary).join(", and ");
+    const advice =
+      "Look for a replica that hasn't rejoined, and for a proxy or a client that repeats writes.";
+    return [{ ...describe(evidence, text), advice }];
+  },
+});
+
+export const writesDontResume = defineDiagnosis({
+  name: "writes-dont-resume",
+  explain(evidence) {
+    const { store, writes, hasRecovered, endMs, faultEndMs } = evidence;
+    const last = writes?.history.findLast(({ final }) => !final);
+    if (!store || hasRecovered || !last?.error || explainsStuckPods(evidence)) return [];
+    return [
+      {
+        ...describe(
+          evidence,
+          `writes still failed ${formatSeconds(endMs - faultEndMs)} after the fault had ended, with "${last.error}"`,
+        ),
+        advice: `Look at the logs of ${store.id} in the HTML report. If it is only slow, raise limits.recovery.`,
+      },
+    ];
+  },
+});
