@@ -80,12 +80,16 @@ const findProbePort = (probe: Probe | undefined) =>
 function explainLivenessKills(
   evidence: Evidence,
   failures: readonly Sample[],
-  { hasTimedOut, advice }: { hasTimedOut: boolean; advice: string },
+  { isBlocked, advice }: { isBlocked: boolean; advice: string },
 ): Explanation[] {
   return explainEach(listBystanders(evidence), (workload) => {
     const kills = workload.pods.flatMap((pod) => listLivenessKills(evidence, pod));
     const [first] = kills.sort((a, b) => a.atMs - b.atMs);
-    if (!first || (first.pod.hasLivenessTimedOut ?? false) !== hasTimedOut) return undefined;
+    if (!first) return undefined;
+    // A server that a slow dependency has filled either queues its probes, or rejects them at once.
+    const { hasLivenessTimedOut: hasTimedOut } = first.pod;
+    if ((hasTimedOut || evidence.scenario.type === "dependency-slow") !== isBlocked)
+      return undefined;
 
     const container = listContainers(workload).find(({ name }) => name === first.container);
     const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;
@@ -111,20 +115,20 @@ export const livenessChecksDependency = defineDiagnosis({
   name: "liveness-checks-dependency",
   explain: (evidence, failures) =>
     explainLivenessKills(evidence, failures, {
-      hasTimedOut: false,
+      isBlocked: false,
       advice:
         "Let the liveness probe check only the process itself. A restart doesn't repair a dependency, and its backoff prolongs the outage.",
     }),
 });
 
-/** Nothing outside a pod shows whether a probe that hangs calls the dependency itself. */
-export const livenessProbeHangs = defineDiagnosis({
-  name: "liveness-probe-hangs",
+/** Nothing outside a pod shows whether such a probe calls the dependency itself. */
+export const livenessProbeBlocked = defineDiagnosis({
+  name: "liveness-probe-blocked",
   explain: (evidence, failures) =>
     explainLivenessKills(evidence, failures, {
-      hasTimedOut: true,
+      isBlocked: true,
       advice:
-        "The liveness probe either calls the dependency, or waits for threads or an event loop that such calls block. Let it need neither, because a restart doesn't repair a dependency.",
+        "The liveness probe either calls the dependency, or needs threads, connections or an event loop that such calls occupy. Let it need neither, because a restart doesn't repair a dependency.",
     }),
 });
 

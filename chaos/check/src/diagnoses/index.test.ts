@@ -550,7 +550,8 @@ describe("dependencies", () => {
     const { container } = diagnoseOne(loseApi(killed), [], "liveness-checks-dependency");
     assert.deepEqual(container.livenessProbe, { tcpSocket: { port: "http" }, periodSeconds: 1 });
 
-    diagnoseOne(loseApi({ ...killed, hasLivenessTimedOut: true }), [], "liveness-probe-hangs");
+    diagnoseOne(loseApi({ ...killed, hasLivenessTimedOut: true }), [], "liveness-probe-blocked");
+    diagnoseOne(loseApi(killed, {}, "dependency-slow"), [], "liveness-probe-blocked");
     diagnoseOne(loseApi(createPod("web-1", { exits })), [], "exits-without-dependency");
   });
 

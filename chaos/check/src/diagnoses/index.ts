@@ -11,7 +11,7 @@ import {
   dependencyUnavailable,
   exitsWithoutDependency,
   livenessChecksDependency,
-  livenessProbeHangs,
+  livenessProbeBlocked,
   noClientTimeout,
   readinessChecksDependency,
 } from "./dependencies.ts";
@@ -110,7 +110,7 @@ const DIAGNOSES = [
   readinessChecksDependency,
   noClientTimeout,
   livenessChecksDependency,
-  livenessProbeHangs,
+  livenessProbeBlocked,
   exitsWithoutDependency,
   connectionLeak,
   noReconnection,

@@ -6,4 +6,4 @@ repair: "The liveness probe only checks that the TCP port is open."
 truth: "The web pods were restarted 3 times and 49 of 464 requests were refused; the twin had no restarts and lost 0 of 457."
 scenario: dependency-slow-redis
 request: GET web:8080/
-finding: liveness-probe-hangs (web), observed
+finding: liveness-probe-blocked (web), observed
