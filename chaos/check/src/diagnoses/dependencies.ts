@@ -88,8 +88,9 @@ function explainLivenessKills(
     if (!first) return undefined;
     // A server that a slow dependency has filled either queues its probes, or rejects them at once.
     const { hasLivenessTimedOut: hasTimedOut } = first.pod;
-    if ((hasTimedOut || evidence.scenario.type === "dependency-slow") !== isBlocked)
+    if ((hasTimedOut || evidence.scenario.type === "dependency-slow") !== isBlocked) {
       return undefined;
+    }
 
     const container = listContainers(workload).find(({ name }) => name === first.container);
     const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;

@@ -745,6 +745,16 @@ test("failures between a pod's creation and its readiness are blamed on its star
   diagnoseOne(evidence, failBetween(0, 500, "HTTP 500"), "unknown");
 });
 
+test("failures from a pod's readiness aren't blamed on the next pod, which starts at that moment", () => {
+  const pod = createPod("web-new", { createdMs: 1000, ready: [[4000, Infinity]] });
+  const next = createPod("web-next", { createdMs: 4000, ready: [[7000, Infinity]] });
+  const workloads = [createWorkload("web", { pods: [pod, next] })];
+  const evidence = createEvidence("rollout", "web", workloads, {
+    connections: [connect(pod, 4500)],
+  });
+  diagnoseOne(evidence, failBetween(4500, 6000, "HTTP 500"), "ready-too-early");
+});
+
 test("a pod that never becomes ready again is a finding, even if no request fails", () => {
   const evidence = rollOut(createPod("web-1", { ready: [[BEFORE_MS, 0]] }), {
     hasRecovered: false,

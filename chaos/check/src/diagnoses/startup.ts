@@ -255,6 +255,16 @@ function findBurstDuringStart(pod: PodRecord, failures: readonly Sample[]): Samp
 }
 
 /**
+ * Returns whether a failure began just after a pod had become ready. A rollout creates the next pod at
+ * that moment, but the first is more likely to have been ready too early.
+ */
+const followsReadiness = ({ pods }: ObservedWorkload, failure: Sample): boolean =>
+  pods.some(({ readyPeriods: [first] }) => {
+    const sinceMs = getFailureMs(failure) - (first?.fromMs ?? Infinity);
+    return -TOLERANCE_MS <= sinceMs && sinceMs <= PROXY_SYNC_MS;
+  });
+
+/**
  * Detects new pods that make the running ones fail before they get any request themselves: they
  * lock or migrate a table, clear a cache, or take the last connections of a database.
  */
@@ -273,7 +283,10 @@ export const startupDisruptsOthers = defineDiagnosis({
         .filter(({ createdMs }) => createdMs >= startMs)
         .map((pod) => ({ pod, burst: findBurstDuringStart(pod, candidates) }));
       const shown = starts.find(
-        ({ burst: [first] }) => first && workloads.every((each) => precedesShutdowns(each, first)),
+        ({ burst: [first] }) =>
+          first &&
+          !followsReadiness(workload, first) &&
+          workloads.every((each) => precedesShutdowns(each, first)),
       );
       const first = shown?.burst[0];
       if (!shown || !first) return undefined;
