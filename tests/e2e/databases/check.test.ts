@@ -38,15 +38,25 @@ describe("flotilla check of data stores", {
     const directory = mkdtempSync(join(cluster.home, "check-"));
     const config = join(directory, "check.yaml");
     const images = image ? { [image]: IMAGE } : {};
-    writeFileSync(config, stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Check", images }));
+    writeFileSync(
+      config,
+      stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Check", images }),
+    );
 
     const flags = [`--scenario=${scenario}`, `--config=${config}`, `--report=${directory}`];
-    const { stdout, stderr } = await cluster.tryFlotilla(["check", manifest, ...flags, "--output=json"], {
-      timeoutMs: TIMEOUT_MS,
-    });
+    const { stdout, stderr } = await cluster.tryFlotilla(
+      ["check", manifest, ...flags, "--output=json"],
+      {
+        timeoutMs: TIMEOUT_MS,
+      },
+    );
     assert.ok(stdout, stderr);
     const report: Report = JSON.parse(stdout);
-    return { ...report, loss: report.findings.find(({ cause }) => cause === "lost-writes"), stderr };
+    return {
+      ...report,
+      loss: report.findings.find(({ cause }) => cause === "lost-writes"),
+      stderr,
+    };
   }
 
   test("an isolated primary of Redis loses writes", async () => {
@@ -55,7 +65,11 @@ describe("flotilla check of data stores", {
   });
 
   test("so does Patroni's, and its synchronous mode cures that", async () => {
-    const { loss, stderr } = await check(getExample("patroni"), "primary-isolation", "ghcr.io/zalando/spilo-15");
+    const { loss, stderr } = await check(
+      getExample("patroni"),
+      "primary-isolation",
+      "ghcr.io/zalando/spilo-15",
+    );
     assert.equal(loss?.certainty, "proved", stderr);
   });
 

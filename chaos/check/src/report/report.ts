@@ -195,9 +195,9 @@ function describeTrial(
   const sentences = [
     result.requests > 0 &&
       `${formatFailures(result)} requests failed without the patch, and ${formatFailures(after)} with it`,
-    result.writes &&
-      after.writes &&
-      `Without the patch: ${describeWrites(result.writes)}. With it: ${describeWrites(after.writes)}`,
+    result.writes?.lost !== undefined &&
+      after.writes?.lost !== undefined &&
+      `${result.writes.lost} of ${result.writes.acknowledged} writes were lost without the patch, and ${after.writes.lost} of ${after.writes.acknowledged} with it`,
     isBlocked && "The operation now completes",
     result.failedRequests === 0 && !isBlocked && !result.writes && "The flaw is gone",
     scenarios.includes("upgrade") &&
