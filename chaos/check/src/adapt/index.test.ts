@@ -381,3 +381,11 @@ test("an operator of --with keeps its custom resources, gets its image, and stay
   assert.match(JSON.stringify(supporting), /"image":"operator".*"nodeSelector":{"node-role/);
   assert.equal(run(application).get("Db", "db"), undefined);
 });
+
+test("the new pod of a Deployment with a disk avoids the old one's node, unless it asks for it", () => {
+  const claim = object("v1 PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce]}");
+  const volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
+  const getAffinity = (pod: string) => run([claim, deployment({ pod })]).pod.affinity;
+  assert.ok(getAffinity(volumes).podAntiAffinity);
+  assert.equal(getAffinity(`${volumes}, affinity: {podAffinity: {}}`).podAntiAffinity, undefined);
+});

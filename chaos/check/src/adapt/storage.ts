@@ -1,6 +1,7 @@
 // Gives claims the disks of the simulated cloud, which attach to one node at a time as real ones do.
 // A local volume would hide that, by keeping all of its pods on one node.
 import type {
+  Deployment,
   KubeObject,
   PersistentVolume,
   PersistentVolumeClaim,
@@ -8,7 +9,7 @@ import type {
   Volume,
 } from "@flotilla/api";
 import { describeObject } from "../copies/relocate.ts";
-import { REPLACED_VOLUME_ANNOTATION } from "../model/application.ts";
+import { HOSTNAME, REPLACED_VOLUME_ANNOTATION } from "../model/application.ts";
 import { type Change, type Draft, replaceStrings, type Template } from "./draft.ts";
 
 const DISK_CLASS = "cloud-disk";
@@ -38,6 +39,10 @@ const ON_NODE: Change = {
   action: "Put on an empty local volume",
   meaning:
     "Its pods stay on one node. If production has a cloud's disk there, pods on other nodes can't start, which isn't checked.",
+};
+const KEPT_APART: Change = {
+  action: "Let new pods prefer another node than the old ones of",
+  meaning: "In a cluster with many nodes, they rarely get the one that already has their disk.",
 };
 const UNSHARED: Change = {
   action: "Gave each pod an empty directory in place of the shared volumes",
@@ -98,7 +103,24 @@ function provideVolume(
 
   spec.storageClassName = staysOnNode ? NODE_CLASS : DISK_CLASS;
   draft.report(staysOnNode ? ON_NODE : ON_DISK, subject);
-  if (!staysOnNode) draft.cluster.cloudZones = [];
+  if (staysOnNode) return;
+  draft.cluster.cloudZones = [];
+  for (const user of users) keepApart(user, draft);
+}
+
+/** Among three workers, a rollout's new pod would often get the node of its disk by chance. */
+function keepApart({ owner, labels, spec }: Template, draft: Draft): void {
+  const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
+  if (owner.kind !== "Deployment" || podAffinity || podAntiAffinity) return;
+  if ((owner as Deployment).spec.strategy?.type === "Recreate") return;
+
+  const podAffinityTerm = { topologyKey: HOSTNAME, labelSelector: { matchLabels: labels } };
+  const preferredDuringSchedulingIgnoredDuringExecution = [{ weight: 100, podAffinityTerm }];
+  spec.affinity = {
+    ...spec.affinity,
+    podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution },
+  };
+  draft.report(KEPT_APART, describeObject(owner));
 }
 
 function adaptVolume(volume: Volume, { owner, namespace }: Template, draft: Draft): Volume {
