@@ -13,7 +13,6 @@ import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
 import { CopyPool, type CopyPoolDeps, limitLanes, MAIN_LANE } from "./copies/pool.ts";
 import { applyPatches, listNamespaces } from "./copies/relocate.ts";
-import type { Patch } from "./diagnoses/diagnosis.ts";
 import { type CheckConfig, isIdentified, type OwnLoad } from "./input/config.ts";
 import {
   type Baseline,
@@ -24,6 +23,7 @@ import {
   ZONE,
 } from "./model/application.ts";
 import type { DataStore, UntestedStore } from "./model/data-store.ts";
+import type { Patch } from "./model/patch.ts";
 import type { Job } from "./model/records.ts";
 import { changesVersion, type Scenario } from "./model/scenario.ts";
 import type { Upgrade } from "./model/upgrade.ts";

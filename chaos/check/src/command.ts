@@ -37,8 +37,8 @@ import {
   formatSubstitutions,
   readInput,
 } from "./app.ts";
+import { K6_IMAGE } from "./input/config.ts";
 import { listImages } from "./input/references.ts";
-import { K6_IMAGE } from "./plan/own-load.ts";
 
 const MAX_DEFAULT_LANES = 4;
 const DEFAULT_TIMEOUT_SECONDS = 300;

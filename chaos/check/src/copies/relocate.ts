@@ -13,8 +13,8 @@ import {
 import type { AnyRoute } from "@flotilla/api/gateway-api.ts";
 import { applyStrategicPatch } from "@flotilla/api/patch/strategic.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
-import type { Patch } from "../diagnoses/diagnosis.ts";
 import { listRules, type Placement, placeHost, placeNamespace } from "../model/application.ts";
+import type { Patch } from "../model/patch.ts";
 
 /** Fields that name something other than a host. */
 const NOT_ADDRESSES = ["name", "key", "path", "subPath", "mountPath", "image", "secretName"];

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClientWorkloadResult } from "@flotilla/chaos-runner";
-import type { Anomaly } from "@flotilla/checkers";
 import type { DataStore } from "../model/data-store.ts";
 import { createEvidence, createPod, createWorkload } from "../testing/fixtures.ts";
 import type { Evidence } from "./diagnosis.ts";
@@ -20,7 +19,9 @@ const STORE: DataStore = {
   client: {},
 };
 
-function isolate(kinds: Anomaly["kind"][], fields: Partial<Evidence> = {}, error?: string) {
+type Kind = ClientWorkloadResult["anomalies"][number]["kind"];
+
+function isolate(kinds: Kind[], fields: Partial<Evidence> = {}, error?: string) {
   const write = {
     client: "0",
     f: "add",

@@ -1,10 +1,9 @@
 // What happens to the writes that a data store has acknowledged.
-import type { Anomaly } from "@flotilla/checkers";
 import { defineDiagnosis, type Evidence, type Explanation } from "./diagnosis.ts";
 import { formatSeconds } from "./evidence.ts";
 import { explainsStuckPods } from "./restarts.ts";
 
-const listAnomalies = ({ writes }: Evidence, isOfKind: (kind: Anomaly["kind"]) => boolean) =>
+const listAnomalies = ({ writes }: Evidence, isOfKind: (kind: string) => boolean) =>
   writes?.anomalies.filter(({ kind }) => isOfKind(kind)) ?? [];
 
 /** Returns what the explanations of all anomalies share. A checker has seen them directly. */

@@ -1,7 +1,7 @@
-import type { KubeObject } from "@flotilla/api";
 import type { ClientWorkloadResult, LogEntry, Problem, Sample } from "@flotilla/chaos-runner";
 import type { Behavior, Request, Workload } from "../model/application.ts";
 import type { DataStore } from "../model/data-store.ts";
+import type { Patch } from "../model/patch.ts";
 import type { ConnectionRecord, PodRecord, WorkRecord } from "../model/records.ts";
 import type { Scenario } from "../model/scenario.ts";
 import type { ReleaseRecord } from "../model/upgrade.ts";
@@ -53,13 +53,6 @@ export interface ObservedWorkload extends Workload {
 export interface ObservedRelease extends ReleaseRecord {
   /** The Services whose new definition doesn't fit the pods that were running. */
   changedServices: { service: string; workload: string; field: "selector" | "targetPort" }[];
-}
-
-/** A change to the manifests. */
-export interface Patch {
-  /** A strategic merge patch for an existing object, or an additional object. */
-  type: "strategic" | "new";
-  object: KubeObject;
 }
 
 /** A change to the manifests that should remove a flaw. The check tries whether it does. */

@@ -2,7 +2,8 @@
 import type { Container, KubeObject, Probe } from "@flotilla/api";
 import { guessProtocol } from "@flotilla/chaos-experiment";
 import { listContainers, REPLACED_VOLUME_ANNOTATION, type Workload } from "../model/application.ts";
-import type { Hypothesis, Patch } from "./diagnosis.ts";
+import type { Patch } from "../model/patch.ts";
+import type { Hypothesis } from "./diagnosis.ts";
 
 /** kube-proxy needs about a second to remove a pod, and load balancers need longer. */
 const PRE_STOP_SECONDS = 5;

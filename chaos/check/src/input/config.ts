@@ -16,11 +16,12 @@ import {
 import { hasId } from "@flotilla/chaos-runner";
 import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
-import { K6_IMAGE } from "../plan/own-load.ts";
-import { SYSTEM_NAMES } from "../stores/systems/system.ts";
+import { SYSTEM_NAMES } from "../model/data-store.ts";
 
 export const MAX_REQUESTS = 5;
 export const MAX_WORKERS = 8;
+/** The image of `--k6`. */
+export const K6_IMAGE = "grafana/k6:1.2.3";
 
 const between = (min: string, max: string) =>
   duration.refine(

@@ -1,7 +1,9 @@
 // What a check knows about a database or a message broker of the application.
 import type { EnvVar, Role, WORKLOAD } from "@flotilla/chaos-experiment";
 import type * as z from "zod";
-import type { Hypothesis } from "../diagnoses/diagnosis.ts";
+import type { Patch } from "./patch.ts";
+
+export const SYSTEM_NAMES = ["postgres", "mysql", "redis", "rabbitmq", "nats", "etcd"] as const;
 
 /** How to test an installation of a system. */
 export interface StoreAccess {
@@ -21,7 +23,7 @@ export interface Weakness {
   /** What to change, in sentences. */
   advice: string;
   /** The patch that sets it, if the manifests have a known place for it. */
-  cure?: Pick<Hypothesis, "change" | "patches"> | undefined;
+  cure?: { change: string; patches: Patch[] } | undefined;
 }
 
 export interface DataStore extends StoreAccess {

@@ -1,9 +1,7 @@
 // The load that a program of the user generates, in the terms of an experiment. Pure.
 import { basename } from "node:path";
-import type { OwnLoad } from "../input/config.ts";
+import { K6_IMAGE, type OwnLoad } from "../input/config.ts";
 
-/** The image of `--k6`. */
-export const K6_IMAGE = "grafana/k6:1.2.3";
 /** The node of all clients. No scenario hits it. */
 export const CLIENT_NODE = "cp1";
 /** Each run of a command starts processes, which take CPU from the application. */

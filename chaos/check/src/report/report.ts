@@ -7,8 +7,8 @@ import type { BlockedDestination } from "@flotilla/rpc/control";
 import { stringify } from "yaml";
 import type { Substitution } from "../adapt/draft.ts";
 import { findSchema } from "../copies/relocate.ts";
-import type { Patch } from "../diagnoses/diagnosis.ts";
 import { formatSeconds } from "../diagnoses/evidence.ts";
+import type { Patch } from "../model/patch.ts";
 import type { Gap } from "../run/coverage.ts";
 import {
   conclude,

@@ -1,8 +1,9 @@
 // Tests the hypotheses of findings, by repeating scenarios with their patches.
 import type { KubeObject } from "@flotilla/api";
 import { applyPatches, canApply } from "../copies/relocate.ts";
-import type { Hypothesis, Patch } from "../diagnoses/diagnosis.ts";
+import type { Hypothesis } from "../diagnoses/diagnosis.ts";
 import type { Cause } from "../diagnoses/index.ts";
+import type { Patch } from "../model/patch.ts";
 import type { Scenario } from "../model/scenario.ts";
 import { selectScenarios } from "../plan/scenarios.ts";
 import { getShutdownMs } from "./pod-rows.ts";

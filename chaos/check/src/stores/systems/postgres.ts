@@ -1,8 +1,8 @@
 import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
 import { parseDocument } from "yaml";
 import * as z from "zod";
-import type { Patch } from "../../diagnoses/diagnosis.ts";
 import type { Weakness } from "../../model/data-store.ts";
+import type { Patch } from "../../model/patch.ts";
 import { type Detector, UntestableError } from "../detector.ts";
 import type { Server } from "../server.ts";
 import type { System } from "./system.ts";

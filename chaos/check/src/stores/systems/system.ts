@@ -1,9 +1,7 @@
 import type { NonEmpty } from "@flotilla/base";
-import type { StoreAccess } from "../../model/data-store.ts";
+import type { StoreAccess, SYSTEM_NAMES } from "../../model/data-store.ts";
 import type { Detector } from "../detector.ts";
 import type { Server } from "../server.ts";
-
-export const SYSTEM_NAMES = ["postgres", "mysql", "redis", "rabbitmq", "nats", "etcd"] as const;
 
 /** A database or message broker for which there is a built-in client. */
 export interface System {
