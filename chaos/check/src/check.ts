@@ -4,6 +4,7 @@ import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
 import type { ClusterConnection, Outcome } from "@flotilla/chaos-runner";
 import { describeBlockedEgress, type Fact, formatCount, formatFacts } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
+import { capture } from "@flotilla/process/command.ts";
 import type { StatusReply } from "@flotilla/rpc/control";
 import type { Adaptation } from "./adapt/index.ts";
 import { withLocalVolumes } from "./adapt/storage.ts";
@@ -75,6 +76,7 @@ import { findDataStores } from "./stores/recognize.ts";
 
 /** How long a copy gets jobs before its scenarios, to show that it does them. */
 const WORK_CONTROL_MS = 1000;
+const SYNC_TIMEOUT_MS = 60_000;
 
 export interface CheckInput
   extends Pick<
@@ -634,6 +636,7 @@ class Check {
       workers: this.listWorkers(),
       zones: this.listZones(),
       supportingNamespaces: this.supportingNamespaces,
+      flushDisks: () => capture(["sync"], { timeoutMs: SYNC_TIMEOUT_MS, signal: this.deps.signal }),
       startNeighbor: (node) => startNeighbor(node, this.deps),
       recorder: this.recorder,
       work: this.work,

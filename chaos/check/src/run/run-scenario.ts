@@ -23,7 +23,7 @@ import {
   type Workload,
 } from "../model/application.ts";
 import type { Job } from "../model/records.ts";
-import { hitsPrimary, type Scenario } from "../model/scenario.ts";
+import { cutsPower, hitsPrimary, type Scenario } from "../model/scenario.ts";
 import { quoteOutputs } from "../observe/exit-logs.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { findStore, writeScenario } from "../plan/experiment.ts";
@@ -48,6 +48,8 @@ export interface ScenarioDeps {
   zones: readonly (readonly string[])[];
   /** The namespaces of what `--with` has installed. */
   supportingNamespaces: readonly string[];
+  /** Writes the cached data of all file systems to their disks. */
+  flushDisks: () => Promise<unknown>;
   /** Starts a pod that has requested the rest of a node's CPU, and resolves to what deletes it. */
   startNeighbor: (node: string) => Promise<AsyncDisposable>;
   /** Runs an experiment once. */
@@ -227,6 +229,8 @@ export async function runScenario(
       "its pods only run on control plane nodes, or next to the cluster's DNS or Ingress proxy";
     return reportNoRun(scenario, remark);
   }
+  // In production, the files of the installation reached the disk long ago.
+  if (cutsPower(scenario)) await deps.flushDisks();
   const [starved] = scenario.type === "cpu-starvation" ? nodes : [];
   await using neighbor = starved ? await deps.startNeighbor(starved) : undefined;
 
