@@ -290,7 +290,7 @@ export const TARGETS: Record<string, Target> = {
   },
 
   manifests: {
-    inputs: ["check <path>", "check --from"],
+    inputs: ["check <path>", "check --from", "check --with"],
     runs: 100,
     write: createTextFileWriter(
       "app.yaml",

@@ -163,10 +163,19 @@ test("a new field with a command must be added to findHostAccess", () => {
     "beforeFaults",
     "checks",
     "faults",
+    "load",
     "roles",
     "steadyState",
     "workloads",
   ]);
+});
+
+test("a load's container only needs consent in kube-system", async () => {
+  const load = (namespace: string) => ({
+    load: [{ name: "own", container: { namespace, image: "curl", command: ["curl"] } }],
+  });
+  assert.equal(await check(load("shop")), "");
+  await assert.rejects(check(load("kube-system")), /--allow-host-commands/);
 });
 
 test("what stays in ordinary pods needs no consent", async () => {
