@@ -34,7 +34,7 @@ export interface DetectorInput {
   clientConfiguration: string;
 }
 
-/** Makes the decisions that all systems need, and records a note for each. It never guesses. */
+/** Makes the decisions that all systems need, and records notes about them for the user. */
 export class Detector {
   /** The explanations of the decisions, as sentences for the user. */
   readonly notes: string[] = [];
