@@ -147,10 +147,15 @@ export const exitsWithoutDependency = defineDiagnosis({
       const last = pod?.exits.at(-1);
       if (!pod || !first || !last) return undefined;
 
+      // Many consumers of a queue are designed to exit, and to leave the retry to the kubelet.
+      const isHarmless = evidence.hasRecovered && !evidence.reached.includes(workload.id);
       return {
         workload: workload.id,
         failures: selectAftermath(evidence, workload, failures, first.finishedMs),
         isObserved: true,
+        harmless: isHarmless
+          ? `No request depended on ${workload.id}, and it came back in time.`
+          : undefined,
         text: `${describeContainer(workload, pod, last.container)} ${describeExit(last)} while ${describeOutage(evidence)}`,
         advice:
           "The code must keep running, fail the requests that it can't serve, and retry. Each exit doubles the kubelet's backoff, up to five minutes.",

@@ -79,6 +79,8 @@ export interface Explanation {
   text: string;
   /** Whether the evidence shows the cause directly. Otherwise the cause only fits the times. */
   isObserved?: boolean;
+  /** Why the flaw has done no harm that was measured. It is then reported without failing the check. */
+  harmless?: string | undefined;
   /** The patches to try, the most likely first. */
   hypotheses?: Hypothesis[];
   /** What to change if no patch helps, in sentences. */

@@ -162,6 +162,16 @@ describe("shutdown", () => {
 
     diagnoseOne(killed(1200), [fail(5900, 100)], "keep-alive-pins-pod");
 
+    // With a hook of unknown length, or a log of its shutdown, it may only have been slow.
+    const script = { lifecycle: { preStop: { exec: { command: ["/drain.sh"] } } } };
+    const source = killed(6100).workloads[0]?.pods[0]?.name ?? "";
+    const line = { kind: "log", atMs: 2000, source, text: "SIGTERM: draining" } as const;
+    for (const evidence of [killed(6100, script), { ...killed(6100), logs: [line] }]) {
+      const [cause] = diagnose(evidence, []);
+      assert.ok(cause && !cause.isObserved);
+      assert.equal(cause.hypotheses?.[0]?.proves, "grace-period-too-short");
+    }
+
     const slowHook = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
     assert.match(diagnoseOne(killed(6100, slowHook), [], "grace-period-too-short").text, /preStop/);
 
@@ -553,6 +563,18 @@ describe("dependencies", () => {
     diagnoseOne(loseApi({ ...killed, hasLivenessTimedOut: true }), [], "liveness-probe-blocked");
     diagnoseOne(loseApi(killed, {}, "dependency-slow"), [], "liveness-probe-blocked");
     diagnoseOne(loseApi(createPod("web-1", { exits })), [], "exits-without-dependency");
+  });
+
+  test("the exit of a worker only fails the check if it doesn't come back", () => {
+    const judge = (fields: Partial<Evidence>) =>
+      diagnose(loseApi(createPod("web-1", { exits: exitAt(3000, 1) }), fields), []).find(
+        ({ name }) => name === "exits-without-dependency",
+      );
+    assert.match(judge({ reached: [] })?.harmless ?? "", /^No request depended on web/);
+    for (const fields of [{ reached: [], hasRecovered: false }, { reached: ["web"] }]) {
+      const cause = judge(fields);
+      assert.ok(cause && !cause.harmless);
+    }
   });
 
   test("a readiness probe is only blamed if requests succeeded without the dependency", () => {

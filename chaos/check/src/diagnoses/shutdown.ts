@@ -27,6 +27,7 @@ import {
   isTimeout,
   listConnectionsTo,
   listFailures,
+  listLogLines,
   type Match,
   matchAttempts,
   matchClosures,
@@ -38,6 +39,7 @@ import {
 import {
   delayShutdown,
   extendGrace,
+  findPreStopSeconds,
   getGraceSeconds,
   getSleepSeconds,
   tryHooks,
@@ -57,6 +59,7 @@ const MAX_RACES_PER_POD = 2;
 const MIN_WEBSOCKET_MS = 1000;
 /** Fewer errors than this may coincide with a shutdown by chance. */
 const MIN_ERRORS = 2;
+const SHUTDOWN_LINE = /\b(sig)?term\b|shut(ting)? ?down|graceful|drain|stopping|terminating/i;
 
 /** Proposes a hook for each of some containers in turn, and then for all of the pod's. */
 function delayEach(workload: ObservedWorkload, suspects: readonly Container[]): Hypothesis[] {
@@ -212,19 +215,36 @@ export const gracePeriodTooShort = defineDiagnosis({
     }),
 });
 
+/**
+ * Returns whether a container that kept listening may only have been slow: its preStop hook does
+ * something of unknown length, or its log shows that it has begun to shut down.
+ */
+function mayBeSlow(
+  evidence: Evidence,
+  workload: ObservedWorkload,
+  { pod, container }: Kill,
+): boolean {
+  const spec = listContainers(workload).find(({ name }) => name === container);
+  const period = { fromMs: pod.termination?.sinceMs ?? Infinity, toMs: Infinity };
+  return (
+    findPreStopSeconds(spec) === undefined ||
+    listLogLines(evidence, [pod], period).some((line) => SHUTDOWN_LINE.test(line))
+  );
+}
+
 export const sigtermIgnored = defineDiagnosis({
   name: "sigterm-ignored",
   explain: (evidence, failures) =>
     explainKills(evidence, failures, ["keptListening", "unknown"], (kill, workload) => {
       const state = kill.reason === "keptListening" ? "kept listening" : "kept running";
+      // Without a port, nothing shows whether it was still finishing its work.
+      const isObserved = kill.reason === "keptListening" && !mayBeSlow(evidence, workload, kill);
       return {
         text: `${describeContainer(workload, kill.pod, kill.container)} ${state} after SIGTERM, and was killed when its grace period of ${getGraceSeconds(workload)} s ended`,
-        // Without a port, nothing shows whether it was still finishing its work.
-        isObserved: kill.reason === "keptListening",
-        hypotheses:
-          kill.reason === "unknown"
-            ? [{ ...extendGrace(workload), proves: "grace-period-too-short" }]
-            : [],
+        isObserved,
+        hypotheses: isObserved
+          ? []
+          : [{ ...extendGrace(workload), proves: "grace-period-too-short" }],
         advice:
           "The code must handle SIGTERM: finish its work, and exit. A container's first process ignores the signal unless it has a handler, and a shell doesn't forward it unless it starts the program with exec.",
       };

@@ -7,7 +7,7 @@ import type { Scenario } from "../model/scenario.ts";
 import type { PodRow } from "./pod-rows.ts";
 
 export interface JudgedCause extends Cause {
-  /** Why the user accepts this cause. */
+  /** Why this cause doesn't fail the check, such as the user's reason for accepting it. */
   accepted?: string | undefined;
 }
 
@@ -177,7 +177,8 @@ export function judgeCauses(causes: readonly Cause[], config: CheckConfig): Judg
   return causes.map((cause) => {
     const isTolerated = isWithinLimit && cause.failures.length > 0 && counted.includes(cause);
     const tolerance = isTolerated ? `limits.failedRequests is ${limit}` : undefined;
-    return { ...cause, accepted: findAcceptance(cause, config)?.reason ?? tolerance };
+    const accepted = findAcceptance(cause, config)?.reason ?? cause.harmless ?? tolerance;
+    return { ...cause, accepted };
   });
 }
 
