@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClientWorkloadResult } from "@flotilla/chaos-runner";
-import type { DataStore } from "../model/data-store.ts";
+import type { DataStore, Weakness } from "../model/data-store.ts";
 import { createEvidence, createPod, createWorkload } from "../testing/fixtures.ts";
 import type { Evidence } from "./diagnosis.ts";
 import { diagnose } from "./index.ts";
@@ -56,12 +56,15 @@ test("each kind of anomaly is a finding, and a valid history has none", () => {
 test("a loss only names a setting if one is known, and its cure is tried", () => {
   assert.equal(isolate(["lost"])[0]?.text, "lost");
 
-  const cure = { change: "fsync", patches: [] };
-  const weakness = { text: "fsync=off permits that", advice: "Turn it on.", cure };
-  const [cause] = isolate(["lost"], { store: { ...STORE, weakness } });
+  const cure = { change: "async=off", patches: [] };
+  const weaknesses: Weakness[] = [
+    { place: "pageCache", text: "an isolation doesn't involve this", advice: "" },
+    { place: "primary", text: "async=on permits that", advice: "Turn it off.", cure },
+  ];
+  const [cause] = isolate(["lost"], { store: { ...STORE, weaknesses } });
   assert.deepEqual(
     [cause?.text, cause?.hypotheses?.[0]?.change],
-    ["lost; fsync=off permits that", "fsync"],
+    ["lost; async=on permits that", "async=off"],
   );
 });
 

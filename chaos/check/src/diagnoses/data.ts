@@ -1,7 +1,16 @@
 // What happens to the writes that a data store has acknowledged.
+import type { Weakness } from "../model/data-store.ts";
+import { PRIMARY_SCENARIO_TYPES, type ScenarioType } from "../model/scenario.ts";
 import { defineDiagnosis, type Evidence, type Explanation } from "./diagnosis.ts";
 import { formatSeconds } from "./evidence.ts";
 import { explainsStuckPods } from "./restarts.ts";
+
+/** The scenarios that can lose a write, by the place where it is. */
+const LOST_IN: Record<Weakness["place"], readonly ScenarioType[]> = {
+  process: ["primary-crash", "primary-power-failure"],
+  pageCache: ["primary-power-failure"],
+  primary: PRIMARY_SCENARIO_TYPES,
+};
 
 const listAnomalies = ({ writes }: Evidence, isOfKind: (kind: string) => boolean) =>
   writes?.anomalies.filter(({ kind }) => isOfKind(kind)) ?? [];
@@ -19,7 +28,9 @@ export const lostWrites = defineDiagnosis({
   explain(evidence) {
     const [loss] = listAnomalies(evidence, (kind) => kind === "lost");
     if (!loss) return [];
-    const { weakness } = evidence.store ?? {};
+    const weakness = evidence.store?.weaknesses?.find(({ place }) =>
+      LOST_IN[place].includes(evidence.scenario.type),
+    );
     if (!weakness) {
       const advice =
         "No setting in the manifests is known to permit this. Check that the data is on a volume, and that a write waits for the disk and for a replica.";

@@ -13,11 +13,16 @@ export interface StoreAccess {
   primary?: Pick<Role, "command" | "container" | "service"> | undefined;
   /** How long the system waits before it fails over. Missing if it isn't known to fail over. */
   failoverSeconds?: number | undefined;
-  /** What in its configuration permits the loss of acknowledged writes, if anything is known to. */
-  weakness?: Weakness | undefined;
+  /** What in its configuration is known to permit the loss of acknowledged writes. */
+  weaknesses?: Weakness[];
 }
 
 export interface Weakness {
+  /**
+   * Where an acknowledged write may still be: only in the memory of the server's process, only in
+   * its node's page cache, or only on the primary.
+   */
+  place: "process" | "pageCache" | "primary";
   /** A clause without a period, which names the setting. */
   text: string;
   /** What to change, in sentences. */

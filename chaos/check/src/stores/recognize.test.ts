@@ -177,7 +177,7 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
   );
   assert.equal(role.labelSelector, "app.kubernetes.io/instance=cache");
   assert.deepEqual([fault.untilFailover, fault.deadline], ["primary", "2m30s"]);
-  assert.match(store.weakness?.text ?? "", /before any replica has it/);
+  assert.match(store.weaknesses?.[0]?.text ?? "", /before any replica has it/);
 });
 
 test("Spotahome's Redis operator, whose Sentinels have pods of their own", async () => {
@@ -264,7 +264,7 @@ test("Zalando's operator, whose Service for the primary has no selector", async 
     [role.labelSelector, role.service, fault.networkChaos.externalTargets],
     ["cluster-name=acid", "acid", ["kubernetes.default"]],
   );
-  assert.match(store.weakness?.text ?? "", /synchronous_mode_strict/);
+  assert.match(store.weaknesses?.[0]?.text ?? "", /synchronous_mode_strict/);
 });
 
 test("CloudNativePG, whose pods have no credentials", async () => {
@@ -287,9 +287,9 @@ test("CloudNativePG, whose pods have no credentials", async () => {
     .service("pg-r", { "cnpg.io/cluster": "pg" }, 5432)
     .service("pg-rw", { "cnpg.io/instanceRole": "primary" }, 5432);
   const { workload, store } = await namespace.plan([], [cluster({})]);
-  assert.equal(store.weakness?.cure?.change, "synchronous replication");
+  assert.equal(store.weaknesses?.[0]?.cure?.change, "synchronous replication");
   const safe = await namespace.plan([], [cluster({ postgresql: { synchronous: { number: 1 } } })]);
-  assert.equal(safe.store.weakness, undefined);
+  assert.equal(safe.store.weaknesses?.length, 0);
   assert.deepEqual(workload.postgres, {
     host: "pg-rw",
     port: 5432,
@@ -346,7 +346,7 @@ test("a port alone isn't a data store, unless the command or the check file says
 
   const command = ["mariadbd", "--innodb-flush-log-at-trx-commit=2"];
   const { store } = await single(container("db", "ours", 3306, { command }), 3306).plan();
-  assert.equal(store.weakness?.text, "innodb_flush_log_at_trx_commit=2 permits that");
+  assert.equal(store.weaknesses?.[0]?.text, "innodb_flush_log_at_trx_commit=2 permits that");
 });
 
 test("a client with a server's image is no data store", async () => {
@@ -361,12 +361,15 @@ test("a single Redis needs a claim, and its cure keeps its arguments", async () 
     { id: "db", title: "Redis" },
   ]);
   const { store } = await single(redis, 6379).plan();
-  assert.match(JSON.stringify(store.weakness?.cure), /"--dir","\/data","--appendonly","yes"/);
+  assert.match(
+    JSON.stringify(store.weaknesses?.[0]?.cure),
+    /"--dir","\/data","--appendonly","yes"/,
+  );
 });
 
 test("no patch repeats a password", async () => {
   const redis = container("db", "redis:7", 6379, { args: ["--requirepass", "s3cret"] });
-  assert.equal((await single(redis, 6379).plan()).store.weakness?.cure, undefined);
+  assert.equal((await single(redis, 6379).plan()).store.weaknesses?.[0]?.cure, undefined);
 });
 
 test("a data store without a client is reported", async () => {

@@ -24,9 +24,15 @@ export const etcd: System = {
     const skipsSync = /unsafe.no.fsync(?![=: ]+"?false)/i.test(server.configuration);
     return {
       client: { clients: Math.max(2, endpoints.length), etcd: { endpoints, ...login } },
-      weakness: skipsSync
-        ? { text: "--unsafe-no-fsync permits that", advice: "Remove --unsafe-no-fsync." }
-        : undefined,
+      weaknesses: skipsSync
+        ? [
+            {
+              place: "pageCache",
+              text: "--unsafe-no-fsync permits that",
+              advice: "Remove --unsafe-no-fsync.",
+            },
+          ]
+        : [],
     };
   },
 };

@@ -22,7 +22,7 @@ export const mysql: System = {
     return {
       client: { mysql: { host: service, port, ...findLogin(server, detector) } },
       primary: endpoints.length === 1 ? { service } : undefined,
-      weakness: findWeakness(server, servers.length),
+      weaknesses: listWeaknesses(server, servers.length),
     };
   },
 };
@@ -43,19 +43,22 @@ function findLogin(server: Server, detector: Detector) {
   return { password: detector.findPassword(server, find("ROOT_PASSWORD")) };
 }
 
-function findWeakness({ configuration }: Server, replicas: number): Weakness | undefined {
+function listWeaknesses({ configuration }: Server, replicas: number): Weakness[] {
+  const weaknesses: Weakness[] = [];
   const flush = /innodb.flush.log.at.trx.commit\s*=\s*([02])/.exec(configuration)?.[1];
   if (flush) {
-    return {
+    weaknesses.push({
+      place: flush === "0" ? "process" : "pageCache",
       text: `innodb_flush_log_at_trx_commit=${flush} permits that`,
       advice: "Set innodb_flush_log_at_trx_commit=1, so that each commit waits for the disk.",
-    };
+    });
   }
-  if (replicas === 1 || /semi.sync|wsrep|galera|group.replication/i.test(configuration)) {
-    return undefined;
+  if (replicas > 1 && !/semi.sync|wsrep|galera|group.replication/i.test(configuration)) {
+    weaknesses.push({
+      place: "primary",
+      text: "the manifests don't enable semisynchronous replication, and the default permits that",
+      advice: "Enable semisynchronous replication, so that each commit waits for a replica.",
+    });
   }
-  return {
-    text: "the manifests don't enable semisynchronous replication, and the default permits that",
-    advice: "Enable semisynchronous replication, so that each commit waits for a replica.",
-  };
+  return weaknesses;
 }

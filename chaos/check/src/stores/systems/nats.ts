@@ -29,12 +29,15 @@ export const nats: System = {
           ...findLogin(server, detector),
         },
       },
-      weakness: /\bsync(_interval)?"?\s*[:=]\s*"?always/.test(server.configuration)
-        ? undefined
-        : {
-            text: "the manifests don't set JetStream's sync_interval, and its default of two minutes permits that",
-            advice: "Set sync_interval: always in the block jetstream, which needs NATS 2.10.",
-          },
+      weaknesses: /\bsync(_interval)?"?\s*[:=]\s*"?always/.test(server.configuration)
+        ? []
+        : [
+            {
+              place: "pageCache",
+              text: "the manifests don't set JetStream's sync_interval, and its default of two minutes permits that",
+              advice: "Set sync_interval: always in the block jetstream, which needs NATS 2.10.",
+            },
+          ],
     };
   },
 };

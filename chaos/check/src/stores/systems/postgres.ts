@@ -49,19 +49,19 @@ export const postgres: System = {
         postgres: { host: service, port, ...login, tls },
       },
       primary: endpoints.length === 1 ? { service } : undefined,
-      weakness: findUnsyncedCommits(server),
+      weaknesses: findUnsyncedCommits(server),
     };
     if (servers.length === 1) return access;
 
     const { namespace } = detector.workload;
     if (cluster) {
-      const weakness = describeCloudNative(cluster, namespace, server);
-      return { ...access, failoverSeconds: CLOUD_NATIVE_FAILOVER_SECONDS, weakness };
+      const weaknesses = [...access.weaknesses, ...describeCloudNative(cluster, namespace, server)];
+      return { ...access, failoverSeconds: CLOUD_NATIVE_FAILOVER_SECONDS, weaknesses };
     }
     if (/patroni|spilo/.test(imageName) || /\bpatroni\b|^PATRONI_/m.test(configuration)) {
       const failoverSeconds = Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_SECONDS);
-      const weakness = access.weakness ?? describePatroni(namespace, server);
-      return { ...access, failoverSeconds, weakness };
+      const weaknesses = [...access.weaknesses, ...describePatroni(namespace, server)];
+      return { ...access, failoverSeconds, weaknesses };
     }
     return access;
   },
@@ -108,13 +108,16 @@ function findCloudNativeLogin(cluster: string, server: Server, detector: Detecto
 }
 
 /** See https://www.postgresql.org/docs/current/non-durability.html. */
-function findUnsyncedCommits({ configuration }: Server): Weakness | undefined {
+function findUnsyncedCommits({ configuration }: Server): Weakness[] {
   const setting = /\b(fsync|synchronous_commit)"?\s*[=:]\s*["']?off/i.exec(configuration)?.[1];
-  if (!setting) return undefined;
-  return {
-    text: `${setting}=off permits that`,
-    advice: "Turn it on, so that each commit waits for the disk.",
-  };
+  if (!setting) return [];
+  return [
+    {
+      place: setting.toLowerCase() === "fsync" ? "pageCache" : "process",
+      text: `${setting}=off permits that`,
+      advice: "Turn it on, so that each commit waits for the disk.",
+    },
+  ];
 }
 
 const CLOUD_NATIVE_CLUSTER = z.object({
@@ -124,16 +127,12 @@ const CLOUD_NATIVE_CLUSTER = z.object({
   }),
 });
 
-function describeCloudNative(
-  name: string,
-  namespace: string,
-  server: Server,
-): Weakness | undefined {
+function describeCloudNative(name: string, namespace: string, server: Server): Weakness[] {
   const written = server.inventory.customResources.find(
     ({ kind, metadata }) => kind === "Cluster" && metadata.name === name,
   );
   const { spec } = CLOUD_NATIVE_CLUSTER.safeParse(written).data ?? {};
-  if (!spec || spec.minSyncReplicas || spec.postgresql?.synchronous) return undefined;
+  if (!spec || spec.minSyncReplicas || spec.postgresql?.synchronous) return [];
 
   const object = {
     apiVersion: "postgresql.cnpg.io/v1",
@@ -141,16 +140,19 @@ function describeCloudNative(
     metadata: { name, namespace },
     spec: { postgresql: { synchronous: { method: "any", number: 1 } } },
   };
-  return {
-    text: "the Cluster has no spec.postgresql.synchronous, and asynchronous replication permits that",
-    advice: `Set spec.postgresql.synchronous. ${SYNCHRONOUS_COST}`,
-    cure: { change: "synchronous replication", patches: [{ type: "strategic", object }] },
-  };
+  return [
+    {
+      place: "primary",
+      text: "the Cluster has no spec.postgresql.synchronous, and asynchronous replication permits that",
+      advice: `Set spec.postgresql.synchronous. ${SYNCHRONOUS_COST}`,
+      cure: { change: "synchronous replication", patches: [{ type: "strategic", object }] },
+    },
+  ];
 }
 
 /** See https://patroni.readthedocs.io/en/latest/replication_modes.html. */
-function describePatroni(namespace: string, server: Server): Weakness | undefined {
-  if (/\bsynchronous_mode_strict"?: *"?(true|on)/.test(server.configuration)) return undefined;
+function describePatroni(namespace: string, server: Server): Weakness[] {
+  if (/\bsynchronous_mode_strict"?: *"?(true|on)/.test(server.configuration)) return [];
 
   const patches = server.listConfigFiles().flatMap(({ name, key, text }): Patch[] => {
     if (!PATRONI_FILE.safeParse(tryParseYaml(text)).success) return [];
@@ -163,9 +165,13 @@ function describePatroni(namespace: string, server: Server): Weakness | undefine
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data };
     return [{ type: "strategic", object }];
   });
-  return {
-    text: "the manifests don't set Patroni's synchronous_mode_strict, and its default permits that",
-    advice: `Set synchronous_mode and synchronous_mode_strict. A cluster that already runs only takes them from patronictl edit-config. ${SYNCHRONOUS_COST}`,
-    cure: patches.length > 0 ? { change: "Patroni's strict synchronous mode", patches } : undefined,
-  };
+  return [
+    {
+      place: "primary",
+      text: "the manifests don't set Patroni's synchronous_mode_strict, and its default permits that",
+      advice: `Set synchronous_mode and synchronous_mode_strict. A cluster that already runs only takes them from patronictl edit-config. ${SYNCHRONOUS_COST}`,
+      cure:
+        patches.length > 0 ? { change: "Patroni's strict synchronous mode", patches } : undefined,
+    },
+  ];
 }

@@ -15,6 +15,7 @@ const PROGRAM = /\b(redis|valkey)-(server|sentinel)\b/;
 
 /** See https://redis.io/docs/latest/operate/oss_and_stack/management/replication/. */
 const ASYNCHRONOUS: Weakness = {
+  place: "primary",
   text: "Redis acknowledges a write before any replica has it, which no setting prevents",
   advice:
     "min-replicas-to-write and min-replicas-max-lag limit the loss to a few seconds. To lose less, let clients confirm their writes with WAIT.",
@@ -54,7 +55,7 @@ export const redis: System = {
       return {
         client: { redis: { host: route.service, port: route.port, password } },
         primary: route.endpoints.length === 1 ? { service: route.service } : undefined,
-        weakness: findUnsyncedWrites(server, detector),
+        weaknesses: findUnsyncedWrites(server, detector),
       };
     }
 
@@ -73,16 +74,16 @@ export const redis: System = {
       client: { singlePrimary: true, redis: { host, password, sentinel } },
       primary,
       failoverSeconds,
-      weakness: ASYNCHRONOUS,
+      weaknesses: [ASYNCHRONOUS],
     };
   },
 };
 
 /** See https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/. */
-function findUnsyncedWrites(server: Server, { workload }: Detector): Weakness | undefined {
+function findUnsyncedWrites(server: Server, { workload }: Detector): Weakness[] {
   const { configuration, container } = server;
   const hasLog = /\bappendonly\s+["']?yes/.test(configuration);
-  if (hasLog && /\bappendfsync\s+["']?always/.test(configuration)) return undefined;
+  if (hasLog && /\bappendfsync\s+["']?always/.test(configuration)) return [];
 
   // The entrypoint of the official images passes options on to the server.
   const { command, args = [], image = "" } = container;
@@ -91,15 +92,18 @@ function findUnsyncedWrites(server: Server, { workload }: Detector): Weakness | 
   const hasPassword = /(pass|auth|user)\s+(?!\$\()/.test(args.join(" "));
   const options = ["--appendonly", "yes", "--appendfsync", "always"];
   const patch = patchContainer(workload, container, { args: [...args, ...options] });
-  return {
-    text: `the manifests don't set ${hasLog ? "appendfsync always" : "appendonly yes"}, and the default permits that`,
-    advice:
-      "Set appendonly yes and appendfsync always, so that each write waits for the disk. If it is only a cache, accept the loss.",
-    cure:
-      takesOptions && !hasPassword
-        ? { change: "appendonly yes and appendfsync always", patches: [patch] }
-        : undefined,
-  };
+  return [
+    {
+      place: hasLog ? "pageCache" : "process",
+      text: `the manifests don't set ${hasLog ? "appendfsync always" : "appendonly yes"}, and the default permits that`,
+      advice:
+        "Set appendonly yes and appendfsync always, so that each write waits for the disk. If it is only a cache, accept the loss.",
+      cure:
+        takesOptions && !hasPassword
+          ? { change: "appendonly yes and appendfsync always", patches: [patch] }
+          : undefined,
+    },
+  ];
 }
 
 /**
