@@ -4,7 +4,7 @@ import { durationToMs, readExperiment } from "@flotilla/chaos-experiment";
 import type { ClusterConnection, Outcome } from "@flotilla/chaos-runner";
 import { describeBlockedEgress, type Fact, formatCount, formatFacts } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
-import { capture } from "@flotilla/process/command.ts";
+import { run } from "@flotilla/process/command.ts";
 import type { StatusReply } from "@flotilla/rpc/control";
 import type { Adaptation } from "./adapt/index.ts";
 import { withLocalVolumes } from "./adapt/storage.ts";
@@ -41,7 +41,7 @@ import {
   waitForProxies,
 } from "./plan/learn.ts";
 import { describeOwnLoad } from "./plan/own-load.ts";
-import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
+import { listOversized, listScenarios, selectScenarios } from "./plan/scenarios.ts";
 import { formatFailures, type Report, summarizeResult } from "./report/report.ts";
 import { listGaps, markPartial } from "./run/coverage.ts";
 import { Lanes, type LanesDeps } from "./run/lanes.ts";
@@ -201,6 +201,7 @@ class Check {
   private oldBehavior: Behavior | undefined;
   private supportingNamespaces: string[] = [];
   private untestedStores: UntestedStore[] = [];
+  private oversized: Scenario[] = [];
   private readonly results: ScenarioResult[] = [];
   private findings: Finding[] = [];
 
@@ -267,7 +268,9 @@ class Check {
   plan({ workloads }: Copy, behavior: Behavior): Scenario[] {
     const { config, objects, upgrade } = this.input;
     const all = this.listScenarios(workloads, behavior, upgrade !== undefined);
-    const scenarios = selectScenarios(all, this.input.scenarios);
+    const selected = selectScenarios(all, this.input.scenarios);
+    this.oversized = listOversized(selected, workloads, process.availableMemory());
+    const scenarios = selected.filter((scenario) => !this.oversized.includes(scenario));
     if (upgrade && changesNothing(upgrade)) {
       this.note("Both versions have the same objects, so the upgrade only runs their hooks");
     }
@@ -380,6 +383,7 @@ class Check {
       ...this.input,
       skippedRequests: [...this.skippedRequests],
       untestedStores: this.untestedStores,
+      oversized: this.oversized,
       workloads,
       behavior,
       results: this.results,
@@ -447,14 +451,14 @@ class Check {
       },
       this.deps.signal,
     );
-    const [run] = runs;
-    if (!run || run.aborted) {
-      const output = run?.problems.find((problem) => problem.output)?.output ?? "";
+    const [control] = runs;
+    if (!control || control.aborted) {
+      const output = control?.problems.find((problem) => problem.output)?.output ?? "";
       throw new Error(`your load doesn't work: ${reasons.join("; ")}\n${output}`.trimEnd());
     }
 
-    const samples = listRequests(run);
-    const { steadyMs, endMs } = run.observations;
+    const samples = listRequests(control);
+    const { steadyMs, endMs } = control.observations;
     return toBaseline(
       Math.max(1, Math.round((1000 * samples.length) / (endMs - steadyMs))),
       samples,
@@ -489,7 +493,7 @@ class Check {
     behavior: Behavior,
     { results = [], main }: { results?: ScenarioResult[]; main?: Copy } = {},
   ): Promise<ScenarioResult[]> {
-    const run = async (lanes: Lanes, selected: readonly Scenario[]) => {
+    const runAll = async (lanes: Lanes, selected: readonly Scenario[]) => {
       const found = await lanes.runAll(selected).catch((error) => {
         results.push(...lanes.listFinalResults());
         throw error;
@@ -499,13 +503,13 @@ class Check {
 
     const local = withLocalVolumes(objects);
     const late = scenarios.filter(({ type }) => local && type === "primary-power-failure");
-    await run(
+    await runAll(
       this.openLanes(objects, behavior, main),
       scenarios.filter((each) => !late.includes(each)),
     );
     if (local && late.length > 0) {
       await this.lanes?.close();
-      await run(this.openLanes(local, behavior), late);
+      await runAll(this.openLanes(local, behavior), late);
     }
     return results;
   }
@@ -636,7 +640,7 @@ class Check {
       workers: this.listWorkers(),
       zones: this.listZones(),
       supportingNamespaces: this.supportingNamespaces,
-      flushDisks: () => capture(["sync"], { timeoutMs: SYNC_TIMEOUT_MS, signal: this.deps.signal }),
+      flushDisks: () => run(["sync"], { timeoutMs: SYNC_TIMEOUT_MS, signal: this.deps.signal }),
       startNeighbor: (node) => startNeighbor(node, this.deps),
       recorder: this.recorder,
       work: this.work,

@@ -111,14 +111,17 @@ function provideVolume(
 /** Among three workers, a rollout's new pod would often get the node of its disk by chance. */
 function keepApart({ owner, labels, spec }: Template, draft: Draft): void {
   const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
-  if (owner.kind !== "Deployment" || podAffinity || podAntiAffinity) return;
+  if (owner.kind !== "Deployment" || podAffinity) return;
   if ((owner as Deployment).spec.strategy?.type === "Recreate") return;
 
   const podAffinityTerm = { topologyKey: HOSTNAME, labelSelector: { matchLabels: labels } };
-  const preferredDuringSchedulingIgnoredDuringExecution = [{ weight: 100, podAffinityTerm }];
+  const preferredDuringSchedulingIgnoredDuringExecution = [
+    ...(podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
+    { weight: 100, podAffinityTerm },
+  ];
   spec.affinity = {
     ...spec.affinity,
-    podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution },
+    podAntiAffinity: { ...podAntiAffinity, preferredDuringSchedulingIgnoredDuringExecution },
   };
   draft.report(KEPT_APART, describeObject(owner));
 }

@@ -25,7 +25,7 @@ function requestCpu(workloads: readonly ObservedWorkload[]): Hypothesis {
     return patchPods(workload, { containers });
   });
   return {
-    change: `a CPU request of ${REQUEST_MILLI}m for ${names}`,
+    change: `a higher CPU request for ${names}`,
     advice: `Let ${names} request the CPU that production's load needs. A busy node divides its CPU by the pods' requests.`,
     patches,
   };

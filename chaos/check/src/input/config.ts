@@ -14,6 +14,7 @@ import {
   WORKLOAD,
 } from "@flotilla/chaos-experiment";
 import { hasId } from "@flotilla/chaos-runner";
+import { parse } from "yaml";
 import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
 import { SYSTEM_NAMES } from "../model/data-store.ts";
@@ -305,6 +306,9 @@ export function readConfig(
     if (grpc?.proto) grpc.proto = locate(grpc.proto);
   }
   if (k6Flag) config.load = { env: {}, ...config.load, k6: resolve(k6Flag) };
+  if (config.load?.k6 && file && "perSecond" in parse(file.text)) {
+    throw new Error("perSecond doesn't apply to k6, whose script sets the rate");
+  }
   if (config.load) {
     config.load.k6 &&= locate(config.load.k6);
     config.load.files &&= config.load.files.map(locate);

@@ -1,5 +1,4 @@
 // Writes a scenario as an ordinary experiment.
-import { availableParallelism } from "node:os";
 import { matchesLabelSelector, type Probe } from "@flotilla/api";
 import { assert, formatDuration } from "@flotilla/base";
 import type { PodSelector } from "@flotilla/chaos-experiment";
@@ -11,6 +10,7 @@ import {
   writeExperiment,
 } from "@flotilla/chaos-experiment";
 import { WORKLOAD_LABEL } from "@flotilla/chaos-runner";
+import { hostCpus } from "@flotilla/process";
 import type { CheckConfig, OwnLoad } from "../input/config.ts";
 import {
   type Behavior,
@@ -197,7 +197,7 @@ function buildStep(input: ExperimentInput): Step {
     }
 
     case "cpu-starvation": {
-      const stressors = { cpu: { workers: Math.min(MAX_STRESSORS, 2 * availableParallelism()) } };
+      const stressors = { cpu: { workers: Math.min(MAX_STRESSORS, 2 * hostCpus.cores) } };
       const neighbor = { pods: { [NEIGHBOR.namespace]: [NEIGHBOR.name] } };
       const fields = { mode: "all", selector: neighbor, stressors };
       return lasting({ templateType: "StressChaos", stressChaos: fields }, STARVATION_MS);

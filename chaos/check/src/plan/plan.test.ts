@@ -7,7 +7,7 @@ import { AS_WRITTEN, type Behavior, describeRequest, toHttpTarget } from "../mod
 import { BASELINE, createWorkload } from "../testing/fixtures.ts";
 import { findEntryPoints, isHealthCheck, resolveRequest } from "./entry-points.ts";
 import { writeScenario } from "./experiment.ts";
-import { listScenarios, selectScenarios } from "./scenarios.ts";
+import { listOversized, listScenarios, selectScenarios } from "./scenarios.ts";
 
 const probe = { httpGet: { path: "/up", port: 80 } };
 const web = createWorkload("web", { container: { readinessProbe: probe, livenessProbe: probe } });
@@ -122,6 +122,14 @@ test("CPU starvation only runs on request, and the loss of a zone only with larg
   assert.deepEqual(listTypes(["cpu-starvation"]), ["cpu-starvation"]);
 });
 
+test("a memory limit is only filled if the host can spare that much", () => {
+  const large = createWorkload("web", { container: { resources: { limits: { memory: "2Gi" } } } });
+  const all = listScenarios([large], behavior);
+  const list = (gibibytes: number) =>
+    listOversized(all, [large], gibibytes * 2 ** 30).map(({ name }) => name);
+  assert.deepEqual([list(4), list(16)], [["memory-limit-web"], []]);
+});
+
 test("a load of the user's is k6 or a command, and replaces the requests", () => {
   const read = (load: string, requests: string[] = []) =>
     readConfig(
@@ -134,6 +142,7 @@ test("a load of the user's is k6 or a command, and replaces the requests", () =>
   assert.throws(() => read("{image: a}"), /either k6 or command/);
   assert.throws(() => read("{command: [a]}"), /needs an image/);
   assert.throws(() => read("{k6: missing.js}"), /missing.js: no such file/);
+  assert.throws(() => read("{k6: a.js}, perSecond: 10"), /perSecond doesn't apply to k6/);
   assert.throws(() => read("{command: [a], image: a}", ["/"]), /can't be combined/);
 
   const scenario = {

@@ -1,4 +1,5 @@
 // Decides which scenarios apply to an application. Pure.
+import { quantityValue } from "@flotilla/api";
 import { findRolloutProblem } from "@flotilla/chaos-runner";
 import {
   type Behavior,
@@ -17,6 +18,8 @@ import {
 } from "../model/scenario.ts";
 
 const MAX_NAME_LENGTH = 63;
+/** The share of the host's available memory that one scenario may fill. */
+const MAX_MEMORY_SHARE = 0.25;
 
 type Traffic = Pick<Behavior, "requests" | "calls" | "reached" | "consumers" | "stores">;
 
@@ -33,8 +36,9 @@ const isNeeded = (workload: Workload, traffic: Traffic) =>
 const canRollOut = (workload: Workload) =>
   isBuiltIn(workload) && findRolloutProblem(workload.object) === undefined;
 
-const hasMemoryLimit = (workload: Workload) =>
-  findServingContainer(workload)?.resources?.limits?.["memory"] !== undefined;
+/** Returns the memory limit of the container that serves, in bytes, or 0 if it has none. */
+const getMemoryLimit = (workload: Workload): number =>
+  quantityValue(findServingContainer(workload)?.resources?.limits?.["memory"] ?? "0");
 const findStore = ({ id }: Workload, { stores }: Traffic) =>
   stores.find((store) => store.id === id);
 const isStore = (workload: Workload, traffic: Traffic) =>
@@ -69,7 +73,7 @@ const DEFINITIONS: Record<ScenarioType, Definition> = {
   crash: { title: "a crash of", hits: isNeeded },
   "memory-limit": {
     title: "a lack of memory in",
-    hits: (workload, behavior) => hasMemoryLimit(workload) && isNeeded(workload, behavior),
+    hits: (workload, behavior) => getMemoryLimit(workload) > 0 && isNeeded(workload, behavior),
   },
   "dependency-down": {
     title: "an outage of",
@@ -159,3 +163,18 @@ export function selectScenarios(all: readonly Scenario[], wanted: readonly strin
   if (needed.length === 0) return all.filter(({ type }) => type !== "cpu-starvation");
   return all.filter((each) => needed.some((word) => matches(each, word)));
 }
+
+/**
+ * Returns the scenarios that would fill more memory than the host can spare. Production's limits may
+ * exceed all of a laptop's memory, and several scenarios run at once.
+ */
+export const listOversized = (
+  scenarios: readonly Scenario[],
+  workloads: readonly Workload[],
+  availableBytes: number,
+): Scenario[] =>
+  scenarios.filter(({ type, target }) => {
+    const workload = workloads.find(({ id }) => id === target);
+    const isTooLarge = workload && getMemoryLimit(workload) > MAX_MEMORY_SHARE * availableBytes;
+    return type === "memory-limit" && isTooLarge;
+  });

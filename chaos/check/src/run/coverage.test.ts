@@ -32,6 +32,7 @@ function pass(
     consumers: [],
     stores: [],
     untestedStores: [],
+    oversized: [],
     idlePorts: [],
     ...fields,
   };

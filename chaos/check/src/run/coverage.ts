@@ -39,6 +39,8 @@ export interface CoverageInput {
   /** The entry points that got no requests, each with the reason. */
   skippedRequests: readonly string[];
   untestedStores: readonly UntestedStore[];
+  /** The scenarios that didn't run, because they would have filled too much of the host's memory. */
+  oversized: readonly Scenario[];
   results: readonly ScenarioResult[];
 }
 
@@ -196,6 +198,12 @@ function listSkipped({
   ].map((text) => ({ text }));
 }
 
+const listOversized = ({ oversized }: CoverageInput): Gap[] =>
+  oversized.map(({ target }) => ({
+    workload: target,
+    text: `${target} at its memory limit: this machine has too little free memory to fill it. Lower the limit for the check.`,
+  }));
+
 export function listGaps(input: CoverageInput): Gap[] {
   const { accept } = input.config;
   const gaps = [
@@ -208,6 +216,7 @@ export function listGaps(input: CoverageInput): Gap[] {
     listRollouts,
     listRollbacks,
     listSkipped,
+    listOversized,
   ].flatMap((list) => list(input));
   return gaps.map((gap) => {
     const acceptance = accept.find(

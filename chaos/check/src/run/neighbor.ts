@@ -1,11 +1,11 @@
 // The noisy neighbor of the scenario cpu-starvation: a pod that has requested the rest of a node's
 // CPU. Once it uses that, each other pod only gets the share that it has requested itself.
-import { availableParallelism } from "node:os";
 import { isPodTerminal, Nodes, Pods, podRequests, quantityMilliValue } from "@flotilla/api";
 import { type Clock, waitFor } from "@flotilla/base";
 import { isReady } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import { PAUSE_IMAGE } from "@flotilla/cri/pause.ts";
+import { hostCpus } from "@flotilla/process";
 import { NEIGHBOR } from "../plan/experiment.ts";
 
 const START_WAIT = { timeoutMs: 60_000, intervalMs: 200 };
@@ -26,7 +26,7 @@ export async function startNeighbor(
     .reduce((sum, { spec }) => sum + quantityMilliValue(podRequests(spec)["cpu"] ?? "0"), 0);
   // A node may report more than the host has.
   const free = quantityMilliValue(status?.allocatable?.["cpu"] ?? "0") - requested;
-  const cpu = `${Math.max(0, Math.min(free, 1000 * availableParallelism()))}m`;
+  const cpu = `${Math.max(0, Math.min(free, 1000 * hostCpus.cores))}m`;
 
   await api.create(Pods, {
     metadata: { name, namespace },
