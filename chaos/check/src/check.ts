@@ -454,7 +454,11 @@ class Check {
     const [control] = runs;
     if (!control || control.aborted) {
       const output = control?.problems.find((problem) => problem.output)?.output ?? "";
-      throw new Error(`your load doesn't work: ${reasons.join("; ")}\n${output}`.trimEnd());
+      const reason = reasons.join("; ");
+      const hint = /pull/i.test(reason)
+        ? "To use another image, set load.image in a check file."
+        : "";
+      throw new Error(`your load doesn't work: ${reason}\n${hint || output}`.trimEnd());
     }
 
     const samples = listRequests(control);

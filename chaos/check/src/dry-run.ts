@@ -11,6 +11,7 @@ import type { CheckDeps, CheckInput } from "./check.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
 import { describeRequest, describeWorkloads, findBackends } from "./model/application.ts";
+import { SCENARIO_TYPES } from "./model/scenario.ts";
 import { findEntryPoints, resolveRequest } from "./plan/entry-points.ts";
 import { describeOwnLoad } from "./plan/own-load.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
@@ -43,7 +44,7 @@ export function toIdleObjects(objects: readonly KubeObject[]): KubeObject[] {
 
 function describePlan(
   { workloads }: Copy,
-  { objects, config, upgrade, scenarios: wanted }: CheckInput,
+  { objects, supporting, config, upgrade, scenarios: wanted }: CheckInput,
 ): Fact[] {
   const entryPoints = config.load ? [] : findEntryPoints(objects, workloads).found;
   const found = entryPoints.flatMap((each) => each.slice(0, 1));
@@ -61,6 +62,20 @@ function describePlan(
   const known = wanted.filter((word) =>
     all.some(({ name, type }) => word === name || word === type),
   );
+  // Which scenarios a workload gets only shows once it runs.
+  const misnamed = wanted.find(
+    (word) =>
+      !known.includes(word) &&
+      word !== "primary" &&
+      !SCENARIO_TYPES.some(
+        (type) => word === type || workloads.some(({ id }) => word === `${type}-${id}`),
+      ),
+  );
+  // The workloads of an operator don't exist without it.
+  if (misnamed && supporting.length === 0) {
+    const ids = workloads.map(({ id }) => id).join(", ");
+    throw new Error(`--scenario ${misnamed} names none of the workloads, which are ${ids}`);
+  }
   const names =
     wanted.length > known.length ? wanted : selectScenarios(all, known).map(({ name }) => name);
   return [

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { KubeObject } from "@flotilla/api";
 import { unlessErrorCode } from "@flotilla/base";
 import type { Environment } from "@flotilla/kubectl";
@@ -45,6 +45,11 @@ export async function readManifests(source: Source, kubectl: Environment): Promi
   const { path } = source;
   const texts = await render(source, withLimit(kubectl));
 
+  const chart = texts.find((text) => basename(text.source) === "Chart.yaml");
+  if (chart) {
+    throw new Error(`${dirname(chart.source)} is a Helm chart, so give that directory instead`);
+  }
+
   const objects = texts.flatMap((text) =>
     parseObjects(text)
       .filter((object) => !isCheckFile(object))
@@ -65,6 +70,7 @@ async function render(source: Source, kubectl: Environment) {
   const { path, helmArgs } = source;
   if (isChart(path)) return [{ source: path, text: await renderChart(source) }];
   if (helmArgs.length > 0) {
+    if (!existsSync(path)) throw new Error(`the path "${path}" does not exist`);
     throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
   }
 

@@ -154,8 +154,11 @@ export function selectScenarios(all: readonly Scenario[], wanted: readonly strin
     word === name || word === type || (word === "primary" && hitsPrimary(type));
   const missing = wanted.find((word) => !all.some((scenario) => matches(scenario, word)));
   if (missing !== undefined) {
+    const hint = all.some(({ type }) => type === "crash")
+      ? ""
+      : ". Most scenarios need requests, and so a Service that serves HTTP or gRPC";
     throw new Error(
-      `--scenario ${missing} doesn't apply to this application, which has ${all.map(({ name }) => name).join(", ")}`,
+      `--scenario ${missing} doesn't apply to this application, which has ${all.map(({ name }) => name).join(", ")}${hint}`,
     );
   }
   // A rollback follows an upgrade.

@@ -102,7 +102,7 @@ function listUnreached({ workloads, behavior, results, config }: CoverageInput):
       const remedy =
         services.length > 0
           ? "Give a request that needs it with --request, or write an experiment with a client for its protocol."
-          : "Only its start and its exit were watched. To find lost work, add `processed` to a check file.";
+          : "Only its start and its exit were watched. If it serves requests, add its Service to the manifests. To find lost work, add `processed` to a check file.";
       const text = stores.some((store) => store.workloads.includes(id))
         ? `${id} in other scenarios than those of its primary: no request depended on it.`
         : `${id}: no request depended on it. ${remedy}`;
