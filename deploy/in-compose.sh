@@ -104,7 +104,26 @@ case $command in ssh | etcdctl) ;; *)
   esac ;;
 esac
 
-flags=-i
-if [ -t 0 ] && [ -t 1 ]; then flags=-it; fi
 case $command in kubectl | helm) ;; *) set -- flotilla "$@" ;; esac
-exec docker exec $flags --env=FLOTILLA_LAUNCHER="$launcher" --workdir="$directory" "$container" "$@"
+set -- --env=FLOTILLA_LAUNCHER="$launcher" --workdir="$directory" "$container" "$@"
+if [ -t 0 ] && [ -t 1 ]; then exec docker exec -it "$@"; fi
+
+# Without a terminal, `docker exec` passes no signal on, and may exit with 0 when it gets one. So this
+# script interrupts the command itself, and waits until it has cleaned up. The command is the process
+# that has this variable, and no parent in the container.
+call=FLOTILLA_CALL=$$-$(date +%s)
+interrupt() {
+  docker exec "$container" sh -c '
+    for process in /proc/[0-9]*; do
+      grep -qs "^PPid:.0$" "$process/status" && tr "\0" "\n" <"$process/environ" | grep -qxF "$0" || continue
+      kill -INT "${process#/proc/}"
+      while [ -e "$process" ]; do sleep 1; done
+    done' "$call"
+  exit "$1"
+}
+trap 'interrupt 130' INT
+trap 'interrupt 143' TERM
+# A command in the background would otherwise read from /dev/null.
+exec 3<&0
+docker exec -i --env="$call" "$@" <&3 3<&- &
+wait $!

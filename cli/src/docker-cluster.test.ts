@@ -15,6 +15,7 @@ async function flotilla(containers: string, ...argv: string[]) {
   const code = await runInDocker(argv, {
     run: async ([, ...args]) => {
       ran.push(args.join(" "));
+      if (args[0] === "inspect") return { code: 0, output: `/${args.at(-1)?.split("-")[0]}\n` };
       return {
         code: 0,
         output: args[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n",
@@ -23,6 +24,7 @@ async function flotilla(containers: string, ...argv: string[]) {
     printErr: (text) => void (stderr += text),
     openBrowser: async (url) => void ran.push(`open ${url}`),
     isTerminal: false,
+    root: "/house",
   });
   return { code, stderr, ran: ran.filter((line) => !line.startsWith("ps ")) };
 }
@@ -37,6 +39,18 @@ test("commands run in the container that has the cluster", async () => {
   assert.deepEqual((await flotilla(COMPOSE, "ssh", "worker1", "cat", "/etc/passwd")).ran, [
     "exec -i house-flotilla-1 flotilla ssh worker1 cat /etc/passwd",
   ]);
+});
+
+test("paths are translated for the clone's own Compose cluster, and for no other", async () => {
+  const own = await flotilla(COMPOSE, "check", "workspace/app");
+  assert.equal(
+    own.ran.at(-1),
+    "COMPOSE_PROJECT_NAME=house /house/deploy/in-compose.sh check workspace/app",
+  );
+
+  const other = await flotilla("barn-flotilla-1 running barn\n", "check", "app");
+  assert.equal(other.ran.at(-1), "exec -i barn-flotilla-1 flotilla check app");
+  assert.match(other.stderr, /relative to its workspace/);
 });
 
 test("Docker's warning about an invalid config.json is not taken for a container", async () => {
@@ -102,9 +116,10 @@ test("a command that writes a file prints how to copy it out of a container with
     const { code, stderr, ran } = await flotilla("single running \n", ...argv);
     assert.deepEqual([code, ran], [2, []]);
     assert.match(stderr, /docker cp single:/);
-    assert.deepEqual((await flotilla(COMPOSE, ...argv)).ran, [
-      `exec -i house-flotilla-1 flotilla ${argv.join(" ")}`,
-    ]);
+    assert.equal(
+      (await flotilla(COMPOSE, ...argv)).ran.at(-1),
+      `COMPOSE_PROJECT_NAME=house /house/deploy/in-compose.sh ${argv.join(" ")}`,
+    );
   }
   assert.equal((await flotilla(COMPOSE, "timeline")).ran.length, 1);
 });

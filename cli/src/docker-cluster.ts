@@ -1,5 +1,5 @@
 import { existsSync, lstatSync, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
 import { isNonEmpty } from "@flotilla/base";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
@@ -21,6 +21,8 @@ export interface DockerDeps {
   openBrowser: (url: string) => Promise<void>;
   /** Whether the command is interactive. */
   isTerminal: boolean;
+  /** The directory of the clone that this command was built in, or of its package. */
+  root: string;
 }
 
 /** These commands always run on the host. */
@@ -46,7 +48,8 @@ const WRITES_FILES =
 
 interface Container {
   name: string;
-  isCompose: boolean;
+  /** The name of its Compose project, or "" if `docker run` has started it. */
+  project: string;
   /** Docker's container state: "running", "paused", "exited" … */
   state: string;
 }
@@ -73,7 +76,7 @@ async function findContainer(run: RunProcess): Promise<Container | undefined> {
   const lines = code === 0 ? output.split("\n").filter(isContainer) : [];
   const all = lines.map((line): Container => {
     const [name = "", state = "", project = ""] = line.split(" ");
-    return { name, state, isCompose: project !== "" };
+    return { name, state, project };
   });
 
   const running = all.filter(({ state }) => state === "running");
@@ -87,15 +90,26 @@ async function findContainer(run: RunProcess): Promise<Container | undefined> {
   return found[0];
 }
 
+/** Returns whether Compose has started a container from the docker-compose.yml in a directory. */
+async function isStartedFrom(
+  directory: string,
+  container: string,
+  run: RunProcess,
+): Promise<boolean> {
+  const format = '{{index .Config.Labels "com.docker.compose.project.working_dir"}}';
+  const { output } = await run(["docker", "inspect", "--format", format, container]);
+  return output.split("\n").includes(directory);
+}
+
 /** Explains that the container isn't running, and how to start it. */
-function notRunning({ name, state, isCompose }: Container): string {
+function notRunning({ name, state, project }: Container): string {
   if (state === "restarting") {
     return `The container ${name} can't start its cluster. See the logs: docker logs --tail 9 ${name}\n`;
   }
   const command =
     state === "paused"
       ? `docker unpause ${name}`
-      : isCompose
+      : project
         ? "docker compose up -d"
         : `docker start ${name}`;
   return `The cluster is in the container ${name}, which is not running (${state}). Start it with: ${command}\n`;
@@ -121,7 +135,7 @@ export async function runInDocker(
   const { name } = container;
   if (argv[0] === "down") {
     deps.printErr(
-      `The cluster is in Docker. Remove it with: ${container.isCompose ? "docker compose down -v" : `docker rm -fv ${name}`}\n`,
+      `The cluster is in Docker. Remove it with: ${container.project ? "docker compose down -v" : `docker rm -fv ${name}`}\n`,
     );
     return 2;
   }
@@ -143,7 +157,13 @@ export async function runInDocker(
     return code;
   }
   const writesFiles = WRITES_FILES.test(`${argv.join(" ")} `);
-  if (writesFiles && container.isCompose) {
+  if (writesFiles && container.project && (await isStartedFrom(deps.root, name, deps.run))) {
+    // That script translates the paths of the host, as it does before the clone is built.
+    const script = join(deps.root, "deploy/in-compose.sh");
+    const command = ["env", `COMPOSE_PROJECT_NAME=${container.project}`, script, ...argv];
+    return (await deps.run(command, { inherit: true })).code;
+  }
+  if (writesFiles && container.project) {
     deps.printErr("The cluster is in Docker, so paths are relative to its workspace directory.\n");
   } else if (writesFiles) {
     const command = `docker exec -it ${name} flotilla ${argv.join(" ")}`;

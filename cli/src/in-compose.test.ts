@@ -1,9 +1,11 @@
 // Tests the two scripts through which users who only have Docker run `./flotilla`.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { after, describe, test } from "node:test";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -20,7 +22,9 @@ case $* in
   *FLOTILLA_HOST_WORKSPACE*) echo ./workspace ;;
   *" rm "*) echo removed >&2 ;;
   cp*) echo "copied to $3" >&2 ;;
-  *) shift 3; printf '[%s]' "$@"; exit 3 ;;
+  *PPid*) echo interrupted >&2 ;;
+  *" flotilla hang") echo started; read -r line ;;
+  *) until [ "\${1%%=*}" = --workdir ]; do shift; done; printf '[%s]' "$@"; exit 3 ;;
 esac`;
 
 const FILES = {
@@ -39,6 +43,8 @@ for (const path of ["flotilla", "flotilla.ps1", "deploy/in-compose.sh"]) {
   cpSync(join(ROOT, path), join(clone, path));
 }
 
+const env = { ...process.env, PATH: `${join(home, "bin")}:${process.env["PATH"]}`, HOME: home };
+
 const hasPowerShell = spawnSync("sh", ["-c", "command -v pwsh"]).status === 0;
 const SHELLS = [
   { name: "sh", command: [join(clone, "flotilla")], skip: false },
@@ -51,8 +57,6 @@ const SHELLS = [
 
 for (const { name, command, skip } of SHELLS) {
   function flotilla(args: string[], { cwd = clone } = {}) {
-    const PATH = `${join(home, "bin")}:${process.env["PATH"]}`;
-    const env = { ...process.env, PATH, HOME: home };
     const [program = "", ...flags] = command;
     return spawnSync(program, [...flags, ...args], { cwd, env, encoding: "utf8" });
   }
@@ -125,3 +129,14 @@ for (const { name, command, skip } of SHELLS) {
     });
   });
 }
+
+test("without a terminal, a signal interrupts the command in the container, and is no success", async () => {
+  const script = spawn(join(clone, "flotilla"), ["hang"], { cwd: clone, env });
+  const stderr = text(script.stderr);
+  await once(script.stdout, "data");
+  script.kill("SIGINT");
+
+  const [code] = await once(script, "exit");
+  script.stdin.destroy();
+  assert.deepEqual([code, await stderr], [130, "interrupted\n"]);
+});

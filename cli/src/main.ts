@@ -1,5 +1,5 @@
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { openBrowser } from "@flotilla/cluster-client/open-browser.ts";
 import { clustersIn } from "@flotilla/cluster-client/select-cluster.ts";
 import { exitOnUncaughtError } from "@flotilla/process/terminal.ts";
@@ -32,6 +32,7 @@ async function tryRunInDocker(): Promise<number | undefined> {
     printErr,
     openBrowser,
     isTerminal,
+    root: dirname(readHostEnvironment(env).dist),
   });
 }
 
