@@ -16,3 +16,19 @@ patches:
                       topologyKey: topology.kubernetes.io/zone
                       labelSelector:
                         matchLabels: {app: web}
+  # Otherwise api's pods might share a zone by chance, which would be a second flaw.
+  - patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: api}
+      spec:
+        template:
+          spec:
+            topologySpreadConstraints:
+              - topologyKey: topology.kubernetes.io/zone
+                maxSkew: 1
+                whenUnsatisfiable: DoNotSchedule
+                nodeTaintsPolicy: Honor
+                labelSelector:
+                  matchLabels: {app: api}
+                matchLabelKeys: [pod-template-hash]
