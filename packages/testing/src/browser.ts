@@ -44,6 +44,19 @@ export function collectConsole(page: Page, messages: string[]): void {
 }
 
 /**
+ * Navigates to a blank page. After a failed navigation, Chromium commits its error page only once
+ * `goto` has rejected. Playwright then reports the next navigation as interrupted, although it goes on.
+ */
+async function leavePage(page: Page): Promise<void> {
+  try {
+    await page.goto("about:blank");
+  } catch (error) {
+    if (!String(error).includes("chrome-error://")) throw error;
+    await page.waitForURL("about:blank");
+  }
+}
+
+/**
  * Navigates to a URL. Whenever an IP address of the host changes, as it does while other tests
  * create clusters, Chromium aborts all requests that don't have a connection yet, even those to
  * loopback. The page is then loaded again. Other failures are not retried.
@@ -62,7 +75,7 @@ export async function loadPage(page: Page, url: string): Promise<void> {
       page.off("requestfailed", onFailure);
     }
     if (!isInterrupted) return;
-    await page.goto("about:blank"); // navigating to the same URL with a fragment would load nothing
+    await leavePage(page); // navigating to the same URL with a fragment would load nothing
   }
   throw new Error(
     `the host's network changed during each of ${MAX_LOAD_ATTEMPTS} attempts to load ${url}`,
