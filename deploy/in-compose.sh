@@ -109,15 +109,16 @@ set -- --env=FLOTILLA_LAUNCHER="$launcher" --workdir="$directory" "$container" "
 if [ -t 0 ] && [ -t 1 ]; then exec docker exec -it "$@"; fi
 
 # Without a terminal, `docker exec` passes no signal on, and may exit with 0 when it gets one. So this
-# script interrupts the command itself, and waits until it has cleaned up. The command is the process
-# that has this variable, and no parent in the container.
+# script interrupts the command itself, and waits up to a minute for its cleanup. The command is the
+# process that has this variable, and no parent in the container.
 call=FLOTILLA_CALL=$$-$(date +%s)
 interrupt() {
   docker exec "$container" sh -c '
     for process in /proc/[0-9]*; do
       grep -qs "^PPid:.0$" "$process/status" && tr "\0" "\n" <"$process/environ" | grep -qxF "$0" || continue
       kill -INT "${process#/proc/}"
-      while [ -e "$process" ]; do sleep 1; done
+      for second in $(seq 60); do [ -e "$process" ] || exit 0; sleep 1; done
+      echo "warning: the command still runs in the container, a minute after its interruption" >&2
     done' "$call"
   exit "$1"
 }

@@ -70,6 +70,7 @@ export interface CheckRequest {
   requests: string[];
   scenarios: string[];
   maxLanes: number;
+  availableMemoryBytes: number;
   provesFixes: boolean;
   isDryRun: boolean;
   timeoutMs: number;

@@ -93,6 +93,8 @@ export interface CheckInput
   /** The names or types of the scenarios to run. If the list is empty, all run. */
   scenarios: readonly string[];
   maxLanes: number;
+  /** The host's free memory, before the temporary cluster was created. */
+  availableMemoryBytes: number;
   provesFixes: boolean;
   /** The timeout for the application's first start, which may have to pull images. */
   timeoutMs: number;
@@ -269,7 +271,7 @@ class Check {
     const { config, objects, upgrade } = this.input;
     const all = this.listScenarios(workloads, behavior, upgrade !== undefined);
     const selected = selectScenarios(all, this.input.scenarios);
-    this.oversized = listOversized(selected, workloads, process.availableMemory());
+    this.oversized = listOversized(selected, workloads, this.input.availableMemoryBytes);
     const scenarios = selected.filter((scenario) => !this.oversized.includes(scenario));
     if (upgrade && changesNothing(upgrade)) {
       this.note("Both versions have the same objects, so the upgrade only runs their hooks");

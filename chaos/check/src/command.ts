@@ -244,6 +244,7 @@ function buildRequest(
     requests: options.request ?? [],
     scenarios: (options.scenario ?? []).flatMap((list) => list.split(",")),
     maxLanes: options.parallel ?? Math.min(MAX_DEFAULT_LANES, availableParallelism() + 1),
+    availableMemoryBytes: process.availableMemory(),
     provesFixes: options.proof ?? true,
     isDryRun: options.dryRun ?? false,
     timeoutMs: (options.timeout ?? DEFAULT_TIMEOUT_SECONDS) * 1000,

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseFile, port, text } from "@flotilla/api/custom/file-format.ts";
+import { parseYaml } from "@flotilla/api/yaml-file.ts";
 import {
   CONTAINER_LOAD,
   duration,
@@ -14,7 +15,6 @@ import {
   WORKLOAD,
 } from "@flotilla/chaos-experiment";
 import { hasId } from "@flotilla/chaos-runner";
-import { parse } from "yaml";
 import * as z from "zod";
 import { FINDING_NAMES } from "../diagnoses/index.ts";
 import { SYSTEM_NAMES } from "../model/data-store.ts";
@@ -306,7 +306,7 @@ export function readConfig(
     if (grpc?.proto) grpc.proto = locate(grpc.proto);
   }
   if (k6Flag) config.load = { env: {}, ...config.load, k6: resolve(k6Flag) };
-  if (config.load?.k6 && file && "perSecond" in parse(file.text)) {
+  if (config.load?.k6 && file && "perSecond" in Object(parseYaml(file.text))) {
     throw new Error("perSecond doesn't apply to k6, whose script sets the rate");
   }
   if (config.load) {
