@@ -194,6 +194,8 @@ class Check {
   private readonly skippedRequests = new Set<string>();
   private images: string[] = [];
   private maxLanes = 1;
+  /** How long the first copy took. Hooks and operators can make that much longer than a pod's start. */
+  private deploymentMs = 0;
   /** The most recent `Lanes`. Their main copy must be removed before the next ones start. */
   private lanes: Lanes | undefined;
   private work: WorkTracker | undefined;
@@ -242,7 +244,9 @@ class Check {
   async deployAndLearn(): Promise<{ copy: Copy; behavior: Behavior }> {
     const { objects, config, timeoutMs } = this.input;
     this.progress(`Deploying a copy of ${formatCount(objects.length, "object")}`);
+    const startMs = this.deps.clock.monotonic();
     const deployed = await this.deploy(objects, "the application");
+    this.deploymentMs = this.deps.clock.monotonic() - startMs;
 
     try {
       const requests = config.load
@@ -619,7 +623,7 @@ class Check {
 
   private createPoolDeps(behavior: Behavior): CopyPoolDeps {
     const recoveryMs = getRecoveryMs(this.input.config, behavior);
-    const timeoutMs = 2 * recoveryMs;
+    const timeoutMs = Math.max(2 * recoveryMs, 3 * this.deploymentMs);
     return {
       copies: this.copies,
       timeoutMs,

@@ -5,7 +5,9 @@ import type { Invocation, ModelName, Value } from "@flotilla/checkers";
 import type { TlsFields } from "./schema.ts";
 
 /** An invocation as the runner sends it. */
-export interface Request extends Invocation {
+export interface Request extends Omit<Invocation, "f"> {
+  /** `leader` asks which server leads the data of the key. It isn't part of the history. */
+  f: Invocation["f"] | "leader";
   /** The IP address of the server whose own copy a final read must return. */
   replica?: string;
   /** The replica's port, if it isn't the configured one. */
@@ -29,6 +31,12 @@ export interface Connection {
    *   outcome is unknown
    */
   execute(invocation: Invocation): Promise<Result>;
+  /**
+   * Resolves to the name of the server that leads the data, in a system whose servers forward writes
+   * to a leader.
+   * @throws Error if the server that was asked knows no leader
+   */
+  findLeader?(): Promise<string>;
 }
 
 export interface ConnectContext {

@@ -4,9 +4,12 @@ import { execute, MemberClient } from "@flotilla/checkers";
 import {
   AuthenticateRequest,
   AuthenticateResponse,
+  MemberListRequest,
+  MemberListResponse,
   RangeRequest,
   RangeResponse,
   StatusRequest,
+  StatusResponse,
 } from "@flotilla/rpc/etcd";
 import { callOnce } from "@flotilla/rpc/transport";
 import {
@@ -41,7 +44,11 @@ export const connectEtcd: Connect<EtcdConfig> = async (
     call: (path: string, request: Uint8Array) =>
       callOnce(member.connection, path, request, metadata),
   };
-  await kv.call("/etcdserverpb.Maintenance/Status", StatusRequest.encode({}).finish());
+  const readStatus = async () =>
+    StatusResponse.decode(
+      await kv.call("/etcdserverpb.Maintenance/Status", StatusRequest.encode({}).finish()),
+    );
+  await readStatus();
 
   return {
     async execute(invocation) {
@@ -79,6 +86,17 @@ export const connectEtcd: Connect<EtcdConfig> = async (
         f === "cas" ? { kind: "txn", compare, success: [put], failure: [] } : put,
       );
       return { node, isMismatch: output.kind === "txn" && !output.succeeded };
+    },
+
+    async findLeader() {
+      const { leader } = await readStatus();
+      const request = MemberListRequest.encode(MemberListRequest.create()).finish();
+      const { members } = MemberListResponse.decode(
+        await kv.call("/etcdserverpb.Cluster/MemberList", request),
+      );
+      const found = members.find(({ ID }) => ID === leader);
+      if (!found) throw new Error(`${node} knows no leader`);
+      return found.name;
     },
   };
 };

@@ -68,6 +68,12 @@ export const connectNats: Connect<NatsConfig> = async (
       await jetstream(connection).publish(stream, getOperands(invocation).written);
       return { node };
     },
+
+    async findLeader() {
+      const { cluster } = await manager.streams.info(stream);
+      if (!cluster?.leader) throw new Error("the stream has no leader");
+      return cluster.leader;
+    },
   };
 };
 

@@ -1,11 +1,15 @@
 // A queue is a quorum queue. A message counts as enqueued once the broker has confirmed it
 // (https://www.rabbitmq.com/docs/confirms).
+import { urlHost } from "@flotilla/base";
 import { connect } from "amqplib";
+import * as z from "zod";
 import { type Connect, getOperands, tlsOptions, toInteger } from "./connection.ts";
 import type { RabbitmqConfig } from "./schema.ts";
 
+const QUEUE_INFO = z.object({ node: z.string() });
+
 export const connectRabbitmq: Connect<RabbitmqConfig> = async (
-  { host, tls, ...login },
+  { host, tls, managementPort, ...login },
   { first: { key: queue }, signal },
 ) => {
   // The socket is destroyed when the signal aborts.
@@ -32,6 +36,20 @@ export const connectRabbitmq: Connect<RabbitmqConfig> = async (
       if (!message) return { value: null };
       channel.ack(message);
       return { value: toInteger(message.content.toString()) };
+    },
+
+    // AMQP 0-9-1 doesn't reveal it. See https://www.rabbitmq.com/docs/http-api-reference.
+    async findLeader() {
+      if (!managementPort) throw new Error("managementPort isn't set");
+      const path = [login.vhost, queue].map(encodeURIComponent).join("/");
+      const credentials = Buffer.from(`${login.username}:${login.password}`).toString("base64");
+      const response = await fetch(`http://${urlHost(host)}:${managementPort}/api/queues/${path}`, {
+        headers: { authorization: `Basic ${credentials}` },
+        signal,
+      });
+      if (!response.ok) throw new Error(`the management API responded with ${response.status}`);
+      // `leader` comes from statistics that lag behind. `node` is the leader that the broker routes to.
+      return QUEUE_INFO.parse(await response.json()).node;
     },
   };
 };

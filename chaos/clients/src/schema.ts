@@ -64,6 +64,9 @@ export const MYSQL = z.strictObject({
 export const RABBITMQ = z.strictObject({
   host: text.describe("The hostname of the brokers' Service."),
   port: port.default(5672).describe("The port of AMQP 0-9-1."),
+  managementPort: port
+    .optional()
+    .describe("The HTTP port of the management plugin, which a role needs to find the leader."),
   vhost: text.default("/").describe("The virtual host."),
   username: text.default("guest").describe("The user."),
   password: text.default("guest").describe("The password, usually as `$(VARIABLE)`."),

@@ -1,6 +1,6 @@
 import { type Clock, errorMessage, raceTimeout } from "@flotilla/base";
 import type { Outcome } from "@flotilla/checkers";
-import { type Connection, RejectedError, type Request } from "./connection.ts";
+import { type Connection, RejectedError, type Request, type Result } from "./connection.ts";
 
 /** The extra time for a final read, which returns all data. The runner allows ten extra seconds. */
 const FINAL_READ_EXTRA_MS = 7000;
@@ -10,6 +10,12 @@ export interface ServeDeps {
   timeoutMs: number;
   connect: (first: Request, signal: AbortSignal) => Promise<Connection>;
   print: (line: string) => void;
+}
+
+async function respond(connection: Connection, { f, ...fields }: Request): Promise<Result> {
+  if (f !== "leader") return connection.execute({ f, ...fields });
+  if (!connection.findLeader) throw new RejectedError("this client can't find a leader");
+  return { node: await connection.findLeader() };
 }
 
 /**
@@ -45,7 +51,7 @@ export async function serve(
     try {
       connection ??= await withDeadline(connect(invocation, lifetime.signal), "connection");
       const { isMismatch, ...result } = await withDeadline(
-        connection.execute(invocation),
+        respond(connection, invocation),
         "response",
       );
       complete(isMismatch ? "fail" : "ok", { ...result, ...(replica && { node: replica }) });

@@ -16,14 +16,7 @@ spec:
     - name: leader
       namespace: nats
       labelSelector: app=nats
-      # Each run has a stream of its own, whose name sorts after those of earlier runs.
-      command:
-        - sh
-        - -c
-        - |
-          wget -qO- 'http://127.0.0.1:8222/jsz?streams=true' |
-            awk -F '"' '$2 == "name" && $4 ~ /^flotilla-/ { stream = $4 } $2 == "leader" && stream { print stream, $4 }' |
-            sort | tail -n 1 | grep -q " $POD\$"
+      leaderOf: messages
   restartBackOff: none
   expect: {recovery: 5m}
   faults:

@@ -12,6 +12,9 @@ const LOST_IN: Record<Weakness["place"], readonly ScenarioType[]> = {
   primary: PRIMARY_SCENARIO_TYPES,
 };
 
+const GENERAL_ADVICE =
+  "Check that the data is on a volume, and that a write waits for the disk and for a replica.";
+
 const listAnomalies = ({ writes }: Evidence, isOfKind: (kind: string) => boolean) =>
   writes?.anomalies.filter(({ kind }) => isOfKind(kind)) ?? [];
 
@@ -31,15 +34,20 @@ export const lostWrites = defineDiagnosis({
     const weakness = evidence.store?.weaknesses?.find(({ place }) =>
       LOST_IN[place].includes(evidence.scenario.type),
     );
+    const { summary, period } = loss;
+    const extent = period
+      ? `${summary}; they were written within ${formatSeconds(period.toMs - period.fromMs)}`
+      : summary;
     if (!weakness) {
-      const advice =
-        "No setting in the manifests is known to permit this. Check that the data is on a volume, and that a write waits for the disk and for a replica.";
-      return [{ ...describe(evidence, loss.summary), advice }];
+      const advice = `No setting in the manifests is known to permit this. ${GENERAL_ADVICE}`;
+      return [{ ...describe(evidence, extent), advice }];
     }
 
     const { text, advice, cure } = weakness;
-    const found = describe(evidence, `${loss.summary}; ${text}`);
-    return [cure ? { ...found, hypotheses: [{ ...cure, advice }] } : { ...found, advice }];
+    const found = describe(evidence, `${extent}; ${text}`);
+    if (!cure) return [{ ...found, advice }];
+    // The loss was measured, so it remains a fact if the cure fails.
+    return [{ ...found, advice: GENERAL_ADVICE, hypotheses: [{ ...cure, advice }] }];
   },
 });
 

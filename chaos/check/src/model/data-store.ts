@@ -5,12 +5,15 @@ import type { Patch } from "./patch.ts";
 
 export const SYSTEM_NAMES = ["postgres", "mysql", "redis", "rabbitmq", "nats", "etcd"] as const;
 
+/** The name of the workload that writes to a data store. */
+export const WRITES = "writes";
+
 /** How to test an installation of a system. */
 export interface StoreAccess {
   /** The fields of the workload that writes to it, other than its name, namespace and variables. */
   client: Partial<z.input<typeof WORKLOAD>>;
   /** How to tell which pod is the primary. Without it, a fault hits any one server. */
-  primary?: Pick<Role, "command" | "container" | "service"> | undefined;
+  primary?: Pick<Role, "command" | "container" | "service" | "leaderOf"> | undefined;
   /** How long the system waits before it fails over. Missing if it isn't known to fail over. */
   failoverSeconds?: number | undefined;
   /** What in its configuration is known to permit the loss of acknowledged writes. */

@@ -24,6 +24,7 @@ import {
   toHttpTarget,
   type Workload,
 } from "../model/application.ts";
+import { WRITES } from "../model/data-store.ts";
 import { hitsPrimary, isGraceful, type Scenario } from "../model/scenario.ts";
 import { buildOwnLoad, CLIENT_NODE } from "./own-load.ts";
 import type { Step } from "./step.ts";
@@ -307,7 +308,7 @@ function buildTraffic(input: ExperimentInput): { load: object[] } {
   const store = findStore(input);
   if (store) {
     const namespace = placeNamespace(placement, store.namespace);
-    const writes = { name: "writes", namespace, nodes: [CLIENT_NODE], timeout, env: store.env };
+    const writes = { name: WRITES, namespace, nodes: [CLIENT_NODE], timeout, env: store.env };
     const fields = {
       roles: buildRoles(store, namespace),
       workloads: [{ ...writes, ...store.client }],

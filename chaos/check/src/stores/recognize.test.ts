@@ -303,7 +303,7 @@ test("CloudNativePG, whose pods have no credentials", async () => {
 const simple = (main: object, more = {}, own: Labels[] = THREE) =>
   new Namespace().statefulSet("db", { app: "db" }, own, { containers: [main], ...more });
 
-test("etcd's members are addressed by name, and any one is hit", async () => {
+test("etcd's members are addressed by name, and its leader is hit", async () => {
   const etcd = container("etcd", "quay.io/coreos/etcd:v3.5", 2379, {
     envFrom: [{ secretRef: { name: "auth" } }],
   });
@@ -313,7 +313,7 @@ test("etcd's members are addressed by name, and any one is hit", async () => {
     username: "root",
     password: "$(PASSWORD)",
   });
-  assert.deepEqual([role, count], [undefined, 4]);
+  assert.deepEqual([role.leaderOf, count], ["writes", 4]);
 });
 
 test("NATS needs JetStream, and its token comes from the variable that the configuration names", async () => {

@@ -129,6 +129,16 @@ function validateHttpLoads(
 
 function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldErrors): void {
   validateRoles(spec.roles, "spec.roles", errors);
+  for (const [i, { leaderOf }] of spec.roles.entries()) {
+    const { etcd, nats, rabbitmq } = spec.workloads.find(({ name }) => name === leaderOf) ?? {};
+    if (leaderOf && !etcd && !nats && !rabbitmq?.["managementPort"]) {
+      errors.invalid(
+        `spec.roles[${i}].leaderOf`,
+        leaderOf,
+        "must name a workload with etcd, nats or rabbitmq.managementPort",
+      );
+    }
+  }
   const schema = toOpenApiSchema(EXPERIMENT_SCHEMA)["properties"].spec;
   const defined = spec.roles.map(({ name }) => name);
   for (const { name, path } of roleReferences(schema, spec, "spec")) {

@@ -6,12 +6,12 @@ import { durationToMs } from "../kinds/duration.ts";
 import { duration, someTexts } from "./fields.ts";
 
 /**
- * A role such as "primary", which moves between pods. Exactly one of `command`, `lease` and
- * `service` is set.
+ * A role such as "primary", which moves between pods. Exactly one of `command`, `lease`,
+ * `service` and `leaderOf` is set.
  */
 export type Role = z.output<typeof ROLE>;
 
-const METHODS = ["command", "lease", "service"] as const;
+const METHODS = ["command", "lease", "service", "leaderOf"] as const;
 /**
  * The minimum time between two checks of a role. Each check may start a process in every candidate.
  */
@@ -39,6 +39,11 @@ export const ROLE = z.strictObject({
     .optional()
     .describe("The name of a Lease, whose holder has the role until the Lease expires."),
   service: text.optional().describe("The name of a Service, whose ready endpoint has the role."),
+  leaderOf: text
+    .optional()
+    .describe(
+      "The name of a workload with the client `etcd`, `nats` or `rabbitmq`. The server that leads its data has the role.",
+    ),
   holders: z
     .enum(["one", "many"])
     .default("one")

@@ -187,10 +187,15 @@ const loadFields = z.strictObject({
     ),
 });
 
-const load = loadFields.transform((fields) => ({
-  ...fields,
-  clients: fields.clients ?? (fields.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_CLIENTS),
-}));
+const load = loadFields
+  .refine(({ container, clients }) => !container || clients === undefined, {
+    path: ["clients"],
+    message: "doesn't apply to container",
+  })
+  .transform((fields) => ({
+    ...fields,
+    clients: fields.clients ?? (fields.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_CLIENTS),
+  }));
 
 const preparation = z.strictObject({
   name: text.describe("A name, which reports show."),

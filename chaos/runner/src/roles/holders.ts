@@ -8,7 +8,7 @@ import {
   parseLabelSelector,
   type Stored,
 } from "@flotilla/api";
-import { type Clock, errorMessage, zip } from "@flotilla/base";
+import { beforeFirst, type Clock, errorMessage, zip } from "@flotilla/base";
 import type { Role } from "@flotilla/chaos-experiment";
 import { durationToMs, listPrivileges, locatePod, SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
@@ -29,6 +29,8 @@ export interface HolderDeps {
    * the user was asked.
    */
   privilegedRoles?: readonly string[];
+  /** Asks the system that a workload writes to for the name of its leader. */
+  findLeader: (workload: string) => Promise<string>;
   /** Returns the pods from a cache. */
   pods: () => readonly Stored<Pod>[];
   slices: () => readonly EndpointSlice[];
@@ -81,6 +83,7 @@ export async function observe(role: Role, deps: HolderDeps): Promise<Observation
     return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
   }
   if (role.lease) return { candidates, ...(await byLease(role, role.lease, candidates, deps)) };
+  if (role.leaderOf) return { candidates, ...(await byLeader(role.leaderOf, candidates, deps)) };
   return { candidates, ...byService(role, candidates, deps.slices()) };
 }
 
@@ -178,6 +181,28 @@ function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean
   return [metadata.name, metadata.uid, status?.podIP, hostname].some(
     (name) => name && `${identity}_`.startsWith(`${name}_`),
   );
+}
+
+async function byLeader(
+  workload: string,
+  candidates: Stored<Pod>[],
+  { findLeader }: HolderDeps,
+): Promise<Holders> {
+  let leader: string;
+  try {
+    leader = await findLeader(workload);
+  } catch (error) {
+    return { holders: undefined, why: `the workload ${workload} reports: ${errorMessage(error)}` };
+  }
+
+  // A server is named after its pod, as in "db-0", "east-db-0" and "rabbit@db-0.db", or its address.
+  const host = leader.replace(/^.*@/, "");
+  const isLeader = ({ metadata, status }: Pod) =>
+    host === status?.podIP || `-${beforeFirst(host, ".")}`.endsWith(`-${metadata.name}`);
+  return {
+    holders: candidates.filter(isLeader),
+    why: `the leader is "${leader}", which is none of the candidates`,
+  };
 }
 
 /**

@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EndpointSlices, Leases, Pods } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
+import type { Role } from "@flotilla/chaos-experiment";
 import { toHtml } from "../report/html.ts";
 import { toJson } from "../report/machine-readable.ts";
 import { summary } from "../report/text.ts";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
+import { type HolderDeps, observe } from "./holders.ts";
 
 /** A cluster with the pods web-1, web-2 and web-3. */
 function threePods(): SimulatedCluster {
@@ -248,4 +250,38 @@ test("a frozen pod that is still Ready doesn't delay the reported time of the fa
   });
   assert.match(summary(outcome), /Role primary: web-1, nobody at [01]\.0 s, web-2 at 4\.0 s\n/);
   assert.equal(hanging, 2);
+});
+
+test("the server that a workload's system names as its leader has the role", async () => {
+  const cluster = threePods();
+  const role = {
+    name: "primary",
+    namespace: "default",
+    labelSelector: "app=web",
+    leaderOf: "writes",
+    holders: "one",
+    interval: "1s",
+    timeout: "2s",
+    waitTimeout: "30s",
+  } satisfies Role;
+  const ask = async (findLeader: HolderDeps["findLeader"]) => {
+    const { holders, why } = await observe(role, {
+      clock: cluster.clock,
+      api: cluster.api,
+      execInPod: () => assert.fail("no command is needed"),
+      pods: () => cluster.api.all(Pods),
+      slices: () => [],
+      findLeader,
+    });
+    return holders?.[0]?.metadata.name ?? why;
+  };
+
+  for (const name of ["web-2", "east-web-2", "rabbit@web-2.web-nodes.default"]) {
+    assert.equal(await ask(async () => name), "web-2");
+  }
+  assert.match(await ask(async () => "web-20"), /"web-20", which is none of the candidates/);
+  assert.equal(
+    await ask(() => Promise.reject(new Error("the stream has no leader"))),
+    "the workload writes reports: the stream has no leader",
+  );
 });

@@ -225,6 +225,7 @@ class ExperimentRun {
       progress,
       privilegedRoles,
       execInPod: (request) => control.execInPod(request),
+      findLeader: (workload) => this.workloads.findLeader(workload),
       pods: listPods,
       slices: () => view.slices.lister.list(),
     });

@@ -16,6 +16,7 @@ import {
   invocationLine,
   ProtocolError,
   parseCompletion,
+  type Request,
 } from "./protocol.ts";
 import type { Replica } from "./replicas.ts";
 
@@ -97,16 +98,7 @@ export class WorkloadClient {
     if (replica && !replica.ip) throw new Error("its pod has no IP address");
 
     const { clock, options } = this;
-    const isStarting = !this.session;
-    const session = this.session ?? (await this.start());
-    const invokedMs = clock.monotonic();
-    session.process.write(invocationLine(++this.index, invocation, replica));
-    const limitMs =
-      options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
-    const completion = await this.awaitCompletion(invocation, session, limitMs, replica);
-    if (this.session) {
-      this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
-    }
+    const { completion, invokedMs } = await this.send(invocation, replica);
     const operation = {
       client: options.name,
       ...invocation,
@@ -124,6 +116,16 @@ export class WorkloadClient {
     );
   }
 
+  /**
+   * Asks which server leads the data of a key, and records nothing. No operation may be in progress.
+   * @throws Error if the client can't tell
+   */
+  async findLeader(key: string): Promise<string> {
+    const { completion } = await this.send({ f: "leader", key, value: null });
+    if (completion.type === "ok" && completion.node) return completion.node;
+    throw new Error(completion.error ?? "the client named no server");
+  }
+
   /** Drops the process. The next operation starts another one. */
   hangUp(): void {
     this.session?.process.close();
@@ -135,6 +137,21 @@ export class WorkloadClient {
   close(): void {
     this.closed.abort();
     this.hangUp();
+  }
+
+  private async send(request: Request, replica?: Replica) {
+    const { clock, options } = this;
+    const isStarting = !this.session;
+    const session = this.session ?? (await this.start());
+    const invokedMs = clock.monotonic();
+    session.process.write(invocationLine(++this.index, request, replica));
+    const limitMs =
+      options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
+    const completion = await this.awaitCompletion(request, session, limitMs, replica);
+    if (this.session) {
+      this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
+    }
+    return { completion, invokedMs };
   }
 
   private async start(): Promise<Session> {
@@ -186,7 +203,7 @@ export class WorkloadClient {
   }
 
   private async awaitCompletion(
-    invocation: Invocation,
+    invocation: Request,
     { events }: Session,
     limitMs: number,
     replica?: Replica,

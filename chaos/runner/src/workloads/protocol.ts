@@ -6,6 +6,9 @@ import type { Replica } from "./replicas.ts";
 
 const MAX_TEXT_LENGTH = 200;
 
+/** An invocation, or the question which server leads the data of a key. */
+export type Request = Omit<Invocation, "f"> & { f: Invocation["f"] | "leader" };
+
 export type Completion = Pick<ClientOperation, "type" | "value" | "error" | "node" | "term">;
 
 /** Thrown when a client has printed an invalid completion. */
@@ -19,7 +22,7 @@ export class ProtocolError extends Error {
  */
 export const invocationLine = (
   index: number,
-  { f, key, final, value }: Invocation,
+  { f, key, final, value }: Request,
   replica?: Replica,
 ): string =>
   `${JSON.stringify({ type: "invoke", index, f, key, final, replica: replica?.ip, port: replica?.port, value })}\n`;
@@ -50,7 +53,7 @@ export function completionFields(line: string): Record<string, unknown> | undefi
 export function parseCompletion(
   fields: Record<string, unknown>,
   index: number,
-  invocation: Invocation,
+  invocation: Request,
   model: ModelName,
   replica?: Replica,
 ): Completion {

@@ -37,6 +37,9 @@ export class ClientWorkload {
   private readonly generator: OperationGenerator;
   private readonly pods: ClientPods;
   private readonly clients: WorkloadClient[];
+  /** Asks for the leader, in a process of its own, so that no operation waits for it. */
+  private readonly observer: WorkloadClient;
+  private pendingLeader: Promise<string> | undefined;
 
   constructor(deps: ClientWorkloadDeps, experiment: string, spec: ClientWorkloadSpec) {
     this.deps = deps;
@@ -46,6 +49,7 @@ export class ClientWorkload {
     this.generator = new OperationGenerator(spec, this.id, deps.random);
     this.pods = new ClientPods(deps, experiment, spec);
     this.clients = Array.from({ length: spec.clients }, (_, i) => this.createClient(i));
+    this.observer = this.createClient(0);
   }
 
   /** Starts the clients. Returns a function for each, which performs its next operation. */
@@ -67,6 +71,20 @@ export class ClientWorkload {
     // fails, the next one will show that.
     await Promise.allSettled(attempts.map((attempt) => attempt(this.deps.signal)));
     return attempts;
+  }
+
+  /**
+   * Resolves to the name of the server that leads the workload's data. Concurrent calls share one
+   * request.
+   * @throws Error if the system doesn't name one
+   */
+  async findLeader(): Promise<string> {
+    const [first] = this.history;
+    if (!first) throw new Error("it has performed no operation");
+    this.pendingLeader ??= this.observer.findLeader(first.key).finally(() => {
+      this.pendingLeader = undefined;
+    });
+    return this.pendingLeader;
   }
 
   /** Returns how a client has crashed, if one has. */
@@ -103,7 +121,7 @@ export class ClientWorkload {
   }
 
   private readonly closeClients = (): void => {
-    for (const client of this.clients) client.close();
+    for (const client of [...this.clients, this.observer]) client.close();
   };
 
   /**

@@ -1,5 +1,5 @@
 import type { Pod, Stored } from "@flotilla/api";
-import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
+import { assert, beforeFirst, errorMessage, type Logger } from "@flotilla/base";
 import type { ClientWorkloadSpec, Experiment, Injection } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Metrics } from "../measure/metrics.ts";
@@ -56,6 +56,13 @@ export class ClientWorkloads {
       this.workloads.push(workload);
       repeat(spec, await workload.start());
     }
+  }
+
+  /** Asks a workload's system for the name of its leader. See `ClientWorkload.findLeader`. */
+  async findLeader(name: string): Promise<string> {
+    const workload = this.workloads.find(({ spec }) => spec.name === name);
+    assert(workload, "a validated experiment defines the workloads that its roles name");
+    return workload.findLeader();
   }
 
   /** Returns callbacks that also record when the fault begins and ends. */

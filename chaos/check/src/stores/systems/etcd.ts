@@ -1,12 +1,10 @@
+import { WRITES } from "../../model/data-store.ts";
 import { UntestableError } from "../detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 2379;
 
-/**
- * Detects etcd, including installations from Bitnami's chart. The leader gets no role, because the
- * official image has no shell in which to query it.
- */
+/** Detects etcd, including installations from Bitnami's chart. */
 export const etcd: System = {
   name: "etcd",
   title: "etcd",
@@ -24,6 +22,7 @@ export const etcd: System = {
     const skipsSync = /unsafe.no.fsync(?![=: ]+"?false)/i.test(server.configuration);
     return {
       client: { clients: Math.max(2, endpoints.length), etcd: { endpoints, ...login } },
+      primary: servers.length > 1 ? { leaderOf: WRITES } : undefined,
       weaknesses: skipsSync
         ? [
             {

@@ -1,3 +1,4 @@
+import { WRITES } from "../../model/data-store.ts";
 import { type Detector, UntestableError } from "../detector.ts";
 import type { Server } from "../server.ts";
 import type { System } from "./system.ts";
@@ -29,6 +30,7 @@ export const nats: System = {
           ...findLogin(server, detector),
         },
       },
+      primary: servers.length > 1 ? { leaderOf: WRITES } : undefined,
       weaknesses: /\bsync(_interval)?"?\s*[:=]\s*"?always/.test(server.configuration)
         ? []
         : [

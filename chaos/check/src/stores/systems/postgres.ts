@@ -144,7 +144,7 @@ function describeCloudNative(name: string, namespace: string, server: Server): W
     {
       place: "primary",
       text: "the Cluster has no spec.postgresql.synchronous, and asynchronous replication permits that",
-      advice: `Set spec.postgresql.synchronous. ${SYNCHRONOUS_COST}`,
+      advice: `Set spec.postgresql.synchronous. ${SYNCHRONOUS_COST} A lower spec.smartShutdownTimeout only shortens the time for which an isolated primary keeps committing.`,
       cure: { change: "synchronous replication", patches: [{ type: "strategic", object }] },
     },
   ];

@@ -1,12 +1,14 @@
+import { WRITES } from "../../model/data-store.ts";
 import { UntestableError } from "../detector.ts";
 import type { Server, Setting } from "../server.ts";
 import type { System } from "./system.ts";
 
 const PORT = 5672;
+const MANAGEMENT_PORT = 15672;
 
 /**
  * Detects RabbitMQ, including Bitnami's chart and its own cluster operator. Each queue has its own
- * leader, so no server gets a role.
+ * leader, so the primary is the leader of the check's queue.
  */
 export const rabbitmq: System = {
   name: "rabbitmq",
@@ -34,13 +36,21 @@ export const rabbitmq: System = {
       password: detector.findPassword(server, password),
     };
     detector.notes.push("They use a quorum queue. Your own queues may be less durable.");
+
+    const management = server.routesTo(MANAGEMENT_PORT).find((each) => each.service === service);
+    if (servers.length > 1 && !management) {
+      detector.notes.push(
+        `Faults hit any one broker, because that Service lacks the management port, which names the leader.`,
+      );
+    }
     return {
       // A broker delivers a message again unless it has got the acknowledgment.
       client: {
         model: "queue",
         allowDuplicates: true,
-        rabbitmq: { host: service, port, ...login },
+        rabbitmq: { host: service, port, managementPort: management?.port, ...login },
       },
+      primary: servers.length > 1 && management ? { leaderOf: WRITES } : undefined,
     };
   },
 };
