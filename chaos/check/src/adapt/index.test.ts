@@ -382,6 +382,22 @@ test("an operator of --with keeps its custom resources, gets its image, and stay
   assert.equal(run(application).get("Db", "db"), undefined);
 });
 
+test("the application reaches the Services and Secrets that --with installs beside it", () => {
+  const database = [
+    deployment({ name: "db" }),
+    object("v1 Service", "db", "spec: {selector: {app: db}, ports: [{port: 5432}]}"),
+    object("v1 Secret", "db-login", "stringData: {password: real}"),
+    object("v1 Secret", "db-admin", "stringData: {password: unused}"),
+  ];
+  const web = deployment({ container: "envFrom: [{secretRef: {name: db-login}}]" });
+  const { get, supporting } = run([web], HEADER, database);
+
+  assert.ok(supporting.every(({ metadata }) => metadata.namespace === "check-with"));
+  assert.equal(get("Service", "db").spec.externalName, "db.check-with.svc.cluster.local");
+  assert.equal(get("Secret", "db-login").stringData.password, "real");
+  assert.equal(get("Secret", "db-admin"), undefined);
+});
+
 test("the new pod of a Deployment with a disk avoids the old one's node, unless it asks for it", () => {
   const claim = object("v1 PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce]}");
   const volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";

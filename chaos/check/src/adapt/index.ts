@@ -17,11 +17,12 @@ import { adaptRoutes } from "./routes.ts";
 import { provideAccounts, provideValues } from "./secrets.ts";
 import { addStandIns } from "./stand-ins.ts";
 import { adaptStorage } from "./storage.ts";
-import { shelterPods } from "./supporting.ts";
+import { leaveDefaultNamespace, linkSupporting, shelterPods } from "./supporting.ts";
 
 /** The steps after `normalize`, in order. */
 const STEPS: readonly ((draft: Draft) => void)[] = [
   selectHooks,
+  linkSupporting,
 
   // These give custom resources their effect, and the last one skips the rest.
   linkConvertedWorkloads,
@@ -68,7 +69,7 @@ export function adaptVersion(input: AdaptationInput, env: IssueEnv): Draft {
 
   const { supporting } = input;
   if (!supporting) return draft;
-  const own = listNamespaces(draft.objects).filter((name) => name !== "default");
+  const own = listNamespaces(draft.objects);
   const shared = listNamespaces(supporting.objects).find((name) => own.includes(name));
   if (shared) {
     throw new Error(
@@ -93,6 +94,7 @@ export function adaptSupporting(
   const own = { manifests, namespace: undefined, prerequisites: [] };
   const draft = adaptVersion({ ...own, config: { ...config, standIns: [] } }, env);
   shelterPods(draft);
+  leaveDefaultNamespace(draft);
   return draft;
 }
 
