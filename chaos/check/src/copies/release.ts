@@ -77,7 +77,13 @@ export function planRelease({
 
 /** One upgrade or rollback of a copy. */
 export class Release {
-  readonly record: ReleaseRecord = { jobs: [], appliedMs: Infinity, rejections: [], pruned: [] };
+  readonly record: ReleaseRecord = {
+    jobs: [],
+    appliedMs: Infinity,
+    rejections: [],
+    recreated: [],
+    pruned: [],
+  };
   private readonly input: ReleaseInput;
   private readonly placement: Placement;
   private readonly copies: Copies;
@@ -166,6 +172,9 @@ export class Release {
       ? object.kind !== "CustomResourceDefinition"
       : object.kind === "Job" && this.input.usesRevision;
     if (isReplaced) {
+      if (!isRunnable(object) && (await read())) {
+        this.record.recreated.push({ kind: object.kind ?? "", name, atMs: clock.monotonic() });
+      }
       await this.delete(object, deps);
       await waitUntilDone(deps, async () => (await read()) && `the old ${name} isn't deleted`);
     }

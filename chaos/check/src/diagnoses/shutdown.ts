@@ -349,7 +349,7 @@ function matchShutdowns(
 }
 
 const CLOSE_ADVICE =
-  'After SIGTERM, the server must respond with "Connection: close", so that its clients move to other pods, and exit once its connections are closed.';
+  'After SIGTERM, the server must respond with "Connection: close", or with GOAWAY in HTTP/2 and gRPC, so that its clients move to other pods, and exit once its connections are closed.';
 
 /**
  * Removing a pod from a Service only stops new connections. Clients keep using those that they have

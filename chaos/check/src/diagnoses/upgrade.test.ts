@@ -37,7 +37,14 @@ function summarize(
   failures: Sample[],
   fields: Partial<Evidence> = {},
 ) {
-  const empty = { jobs: [], appliedMs: 3000, rejections: [], pruned: [], changedServices: [] };
+  const empty = {
+    jobs: [],
+    appliedMs: 3000,
+    rejections: [],
+    recreated: [],
+    pruned: [],
+    changedServices: [],
+  };
   const evidence = createEvidence("upgrade", undefined, [replaceAt("web", 5000)], {
     release: { ...empty, ...release },
     failures,
@@ -94,4 +101,17 @@ test("a version whose requests keep failing has failed to replace the other", ()
   assert.deepEqual(summarize({}, failBetween(5100, 39_000), { scenario, hasRecovered: false }), [
     "rollback-fails undefined observed",
   ]);
+});
+
+test("a hook that the running pods need is the cause, instead of the Job that follows it", () => {
+  const recreate = (kind: string, name: string) => {
+    const web = replaceAt("web", 5000);
+    Object.assign(web.object.spec.template.spec ?? {}, { serviceAccountName: "web" });
+    const release = { jobs: [HOOK], recreated: [{ kind, name, atMs: 50 }] };
+    return summarize(release, failBetween(1000, 8000), { workloads: [web] });
+  };
+  assert.deepEqual(recreate("ServiceAccount", "web"), ["recreated-hook web"]);
+  assert.deepEqual(recreate("Deployment", "web"), ["recreated-hook web"]);
+  // Another object may be the cause too, so the Job is only suspected.
+  assert.deepEqual(recreate("Secret", "db"), ["migration-breaks-old-pods migrate"]);
 });

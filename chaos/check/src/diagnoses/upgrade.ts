@@ -126,9 +126,47 @@ const listOldPods = ({ workloads, reached, startMs }: Evidence) =>
 const selectErrors = (evidence: Evidence, all: readonly Sample[]): Sample[] =>
   omitBackground(evidence, all).filter((failure) => hasResponse(failure) || isTimeout(failure));
 
+/** The API server caches the review of a token for ten seconds. */
+const TOKEN_CACHE_MS = 10_000;
+
 /**
- * Detects Jobs that change what the running pods need. If requests fail before anything but a hook
- * has been applied, nothing else can be the cause.
+ * Detects hooks that the running pods need. Each release deletes a hook and creates it again, which
+ * invalidates the tokens of a ServiceAccount, and stops the pods of a workload.
+ */
+export const recreatedHook = defineDiagnosis({
+  name: "recreated-hook",
+  explain(evidence, all) {
+    const { release, workloads, reached, endMs } = evidence;
+    const failures = omitBackground(evidence, all);
+    const [first] = failures;
+    if (!release || !first) return [];
+
+    return explainEach(release.recreated, ({ kind, name, atMs }) => {
+      const isAccount = kind === "ServiceAccount";
+      const usesHook = (workload: ObservedWorkload) =>
+        isAccount
+          ? workload.object.spec.template.spec?.serviceAccountName === name
+          : workload.kind === kind && workload.name === name;
+      const user = workloads.find((each) => reached.includes(each.id) && usesHook(each));
+      const isPrompt =
+        atMs <= first.endMs && first.startMs <= atMs + TOKEN_CACHE_MS + PROXY_SYNC_MS;
+      if (!user || !isPrompt) return undefined;
+
+      const effect = isAccount ? `invalidated the tokens of ${user.id}'s pods` : "stopped its pods";
+      const quote = quoteError(evidence, listOldPods(evidence), { fromMs: atMs, toMs: endMs });
+      return {
+        workload: user.id,
+        failures,
+        text: `they began to fail with "${first.error}"${quote} after the hook ${kind} ${name} was deleted and created again, which ${effect}`,
+        advice: `Make the ${kind} ${name} an ordinary object. If a hook needs one before the installation, give it its own.`,
+      };
+    }).slice(0, 1);
+  },
+});
+
+/**
+ * Detects Jobs that change what the running pods need. If requests fail before anything but that Job
+ * has changed, nothing else can be the cause.
  */
 export const migrationBreaksOldPods = defineDiagnosis({
   name: "migration-breaks-old-pods",
@@ -158,6 +196,7 @@ export const migrationBreaksOldPods = defineDiagnosis({
       toMs,
     });
     const lastMs = failures.at(-1)?.endMs ?? first.endMs;
+    const hasLostObject = release.recreated.some(({ atMs }) => atMs <= beganMs);
     const quote = quoteError(evidence, listOldPods(evidence), {
       fromMs: first.startMs,
       toMs: lastMs,
@@ -166,7 +205,7 @@ export const migrationBreaksOldPods = defineDiagnosis({
       {
         workload: job.name,
         failures,
-        isObserved: beganMs < release.appliedMs && failures.length > 1,
+        isObserved: beganMs < release.appliedMs && failures.length > 1 && !hasLostObject,
         text: `the running pods failed with "${first.error}"${quote} for ${formatSeconds(lastMs - first.startMs)}, beginning ${formatSeconds(beganMs - job.createdMs)} after the ${job.isHook ? "hook" : "Job"} ${job.name} was created and before any pod was replaced`,
         advice:
           "Let each migration work with both versions, without long locks: add a column or a table in one release, switch the code to it, and only remove the old one in a later release.",

@@ -39,6 +39,8 @@ export interface ReleaseRecord {
   rejections: Rejection[];
   /** The hook that has ended the release, and what was wrong with it, such as "has failed". */
   failedHook?: { name: string; problem: string };
+  /** The hooks other than Jobs and Pods that existed, and were deleted to be created again. */
+  recreated: { kind: string; name: string; atMs: number }[];
   /** The objects that were deleted because the version lacks them. */
   pruned: { kind: string; name: string }[];
 }
