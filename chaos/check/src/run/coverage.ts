@@ -176,7 +176,7 @@ function listSparseLoad({ config, behavior: { baseline } }: CoverageInput): Gap[
 const listIdlePorts = ({ behavior: { idlePorts } }: CoverageInput): Gap[] =>
   idlePorts.map(({ workload, port }) => ({
     workload,
-    text: `The port ${port} of ${workload}: nothing connected to it. If it serves HTTP or gRPC, give a request with --request.`,
+    text: `The port ${port} of ${workload}: nothing connected to it in the control run. If it serves HTTP or gRPC, give a request with --request.`,
   }));
 
 function listSkipped({

@@ -11,6 +11,7 @@ import { FAULTS, identifyFault } from "@flotilla/faults";
  */
 export const SIMULTANEOUS_MS = 1000;
 const MAX_CLAUSES = 2;
+const MAX_PEERS = 3;
 const LASTED = "lasted";
 
 /** The parts of a clause such as "while redis-0 was partitioned from redis-1". */
@@ -55,7 +56,8 @@ export function describeInjection(injection: Injection): FaultClause {
 
   const others = peers.filter((peer) => peer !== id).map(withoutNamespace);
   if (action === "partition" && others.length > 0) {
-    return during(name, `${predicate} from ${enumerate(others.sort())}`);
+    const names = others.length > MAX_PEERS ? `${others.length} others` : enumerate(others.sort());
+    return during(name, `${predicate} from ${names}`);
   }
   return during(kind?.$case === "network" ? name : target, predicate);
 }

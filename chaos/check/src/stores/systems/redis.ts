@@ -14,12 +14,16 @@ const IMAGE = /^(redis|valkey)(-sentinel|-cluster|-stack|-stack-server)?$/;
 const PROGRAM = /\b(redis|valkey)-(server|sentinel)\b/;
 
 /** See https://redis.io/docs/latest/operate/oss_and_stack/management/replication/. */
-const ASYNCHRONOUS: Weakness = {
-  place: "primary",
-  text: "Redis acknowledges a write before any replica has it, which no setting prevents",
-  advice:
-    "min-replicas-to-write and min-replicas-max-lag limit the loss to a few seconds. To lose less, let clients confirm their writes with WAIT.",
-};
+function describeReplication({ configuration }: Server): Weakness {
+  const limit = /min-(replicas|slaves)-to-write\s+"?[1-9]/.test(configuration)
+    ? "Your min-replicas-to-write already limits the loss to about min-replicas-max-lag."
+    : "Set min-replicas-to-write and min-replicas-max-lag, which limit the loss to a few seconds.";
+  return {
+    place: "primary",
+    text: "Redis acknowledges a write before any replica has it, which no setting prevents",
+    advice: `${limit} To lose less, let clients confirm their writes with WAIT.`,
+  };
+}
 
 export const isSentinel = (server: Server): boolean =>
   (IMAGE.test(server.imageName) || PROGRAM.test(server.commandLine)) &&
@@ -74,7 +78,7 @@ export const redis: System = {
       client: { singlePrimary: true, redis: { host, password, sentinel } },
       primary,
       failoverSeconds,
-      weaknesses: [ASYNCHRONOUS],
+      weaknesses: [describeReplication(server)],
     };
   },
 };
