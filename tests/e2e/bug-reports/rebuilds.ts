@@ -1,6 +1,6 @@
 // Runs `flotilla check` on the rebuilds of public bug reports. README.md describes them.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { applyPatch } from "diff";
 import { parse } from "yaml";
@@ -31,6 +31,8 @@ export const listCases = (): string[] => readdirSync(CASES);
 
 const readCaseFile = (name: string, file: string) => readFileSync(join(CASES, name, file), "utf8");
 
+const readReport = (name: string): BugReport => parse(readCaseFile(name, "report.yaml"));
+
 /** Creates a stopped cluster with the image `servers:1`, which the checks take from it. */
 export async function provideImage(cluster: TestCluster, packages: string[]): Promise<void> {
   const rootfs = await debianRootfs(packages);
@@ -40,12 +42,25 @@ export async function provideImage(cluster: TestCluster, packages: string[]): Pr
   await cluster.flotilla(["stop"]);
 }
 
-async function check(cluster: TestCluster, name: string, report: BugReport, manifests: string) {
+/** Applies a diff of a case. */
+function applyDiff(name: string, manifests: string, file: string): string {
+  const changed = applyPatch(manifests, readCaseFile(name, file));
+  assert.ok(changed, `${file} applies`);
+  return changed;
+}
+
+/** @param oldDiff the file that turns the manifests into the old version, if the case has it */
+async function check(cluster: TestCluster, name: string, manifests: string, oldDiff: string) {
+  const report = readReport(name);
   const directory = mkdtempSync(join(cluster.home, "case-"));
   const file = join(directory, "app.yaml");
   writeFileSync(file, manifests);
+  const oldFile = join(directory, "old.yaml");
+  const isUpgrade = existsSync(join(CASES, name, oldDiff));
+  if (isUpgrade) writeFileSync(oldFile, applyDiff(name, manifests, oldDiff));
 
   const flags = [
+    ...(isUpgrade ? [`--from=${oldFile}`] : []),
     `--scenario=${report.scenario}`,
     report.request ? `--request=${report.request}` : `--config=${join(CASES, name, "check.yaml")}`,
   ];
@@ -63,23 +78,16 @@ async function check(cluster: TestCluster, name: string, report: BugReport, mani
 
 /** Asserts that the check reports the flaw of a case. */
 export async function checkFlaw(cluster: TestCluster, name: string): Promise<void> {
-  const report: BugReport = parse(readCaseFile(name, "report.yaml"));
-  const { code, titles, stderr } = await check(
-    cluster,
-    name,
-    report,
-    readCaseFile(name, "app.yaml"),
-  );
-  assert.deepEqual([code, titles[0]], [1, report.finding], stderr);
+  const manifests = readCaseFile(name, "app.yaml");
+  const { code, titles, stderr } = await check(cluster, name, manifests, "old.diff");
+  assert.deepEqual([code, titles[0]], [1, readReport(name).finding], stderr);
 }
 
 /** Asserts that the repaired twin of a case passes its scenario. */
 export async function checkTwin(cluster: TestCluster, name: string): Promise<void> {
-  const report: BugReport = parse(readCaseFile(name, "report.yaml"));
-  const repaired = applyPatch(readCaseFile(name, "app.yaml"), readCaseFile(name, "repair.diff"));
-  assert.ok(repaired, "repair.diff applies to app.yaml");
-
-  const { verdict, titles, stderr } = await check(cluster, name, report, repaired);
-  assert.deepEqual(titles, report.remains ? [report.remains] : [], stderr);
-  assert.ok(report.remains || verdict === "passed", stderr);
+  const { remains } = readReport(name);
+  const repaired = applyDiff(name, readCaseFile(name, "app.yaml"), "repair.diff");
+  const { verdict, titles, stderr } = await check(cluster, name, repaired, "repaired-old.diff");
+  assert.deepEqual(titles, remains ? [remains] : [], stderr);
+  assert.ok(remains || verdict === "passed", stderr);
 }
