@@ -254,6 +254,41 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
   await eventually("the event", () => h.events("Killing").some((e) => e.message === message));
 });
 
+test("a container that is slow to exit after its liveness probe failed becomes unready meanwhile", async (t) => {
+  const failing = new Set<string | undefined>();
+  const hook = Promise.withResolvers<number>();
+  t.after(() => hook.resolve(0));
+  h.runtime.execCode = ([command]) =>
+    command === "stop" ? hook.promise : Number(failing.has(command));
+  const probe = (command: string) => ({
+    exec: { command: [command] },
+    periodSeconds: 1,
+    failureThreshold: 1,
+  });
+  const container = {
+    name: "slow",
+    image: "app:v1",
+    imagePullPolicy: "IfNotPresent",
+    readinessProbe: probe("ready"),
+    livenessProbe: probe("alive"),
+    lifecycle: { preStop: { exec: { command: ["stop"] } } },
+  };
+  await start(makePod("slow-exit", { containers: [container] } as never));
+  await eventually("Ready", () => isReady("slow-exit"));
+
+  failing.add("alive");
+  await eventually("the kill", () =>
+    h.events("Killing").some(({ involvedObject }) => involvedObject.name === "slow-exit"),
+  );
+  assert.ok(isReady("slow-exit"));
+
+  failing.add("ready");
+  await eventually("not Ready", () => !isReady("slow-exit"));
+  const [status] = h.pod("slow-exit")?.status?.containerStatuses ?? [];
+  assert.deepEqual([status?.ready, status?.restartCount], [false, 0]);
+  failing.clear();
+});
+
 test("a Job's pod becomes Succeeded and isn't restarted", async () => {
   h.runtime.exits.set("job", 0);
   await start(

@@ -5,6 +5,7 @@ import {
   type PodStatus,
   transitionTime,
 } from "@flotilla/api";
+import { afterLast } from "@flotilla/base";
 import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import type { PodPhase } from "./phase.ts";
 
@@ -78,6 +79,43 @@ export function podConditions(
       (c) => !KUBELET_CONDITIONS.includes(c.type) && !kubeletOwned.some((o) => o.type === c.type),
     ),
   ];
+}
+
+/**
+ * Returns a status with the latest results of the readiness probes, and with the conditions that
+ * follow from them. Upstream: SetContainerReadiness in status_manager.go.
+ * @param getResult returns undefined for a container without a readiness probe
+ */
+export function withReadiness(
+  pod: Pod,
+  status: PodStatus,
+  getResult: (containerId: string) => boolean | undefined,
+  nowMs: number,
+): PodStatus {
+  const update = (container: ContainerStatus): ContainerStatus => {
+    if (!container.state?.running || !container.started) return container;
+    const ready = getResult(afterLast(container.containerID ?? "", "://"));
+    return ready === undefined || ready === container.ready ? container : { ...container, ready };
+  };
+  const { initContainerStatuses = [], containerStatuses = [], conditions = [] } = status;
+  if ([...initContainerStatuses, ...containerStatuses].every((each) => update(each) === each)) {
+    return status;
+  }
+
+  const init = initContainerStatuses.map(update);
+  const main = containerStatuses.map(update);
+  const containersReady = containersReadyCondition(pod, status.phase as PodPhase, init, main);
+  const results = [containersReady, readyCondition(pod, containersReady, conditions)];
+  return {
+    ...status,
+    ...(init.length > 0 && { initContainerStatuses: init }),
+    containerStatuses: main,
+    conditions: conditions.map((before) => {
+      const result = results.find(({ type }) => type === before.type);
+      const { generation } = pod.metadata;
+      return result ? condition({ generation, ...result }, conditions, nowMs) : before;
+    }),
+  };
 }
 
 function condition(

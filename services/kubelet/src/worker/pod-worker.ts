@@ -2,6 +2,7 @@ import { getTraceparent } from "@flotilla/api";
 import { jitter, sleep, type Tracer } from "@flotilla/base";
 import { formatError, PodRejectionError, SyncError } from "../errors.ts";
 import { getGracePeriod, isStaticPod, type Pod } from "../pods/pod.ts";
+import { withReadiness } from "../status/conditions.ts";
 import type { PodFailure } from "../status/generate.ts";
 import { removePodFromRuntime } from "./container-gc.ts";
 import type { WorkerDeps } from "./deps.ts";
@@ -69,6 +70,7 @@ export class PodWorker {
   private wakeUp = new AbortController();
   private current = new AbortController();
   private dirty = true;
+  private isInSync = false;
   private removed = false;
   private mountFailures = 0;
   /** The reason for the next sync, for the metrics. */
@@ -152,6 +154,18 @@ export class PodWorker {
   wake(): void {
     this.dirty = true;
     this.wakeUp.abort();
+    if (this.isInSync) this.publishReadiness();
+  }
+
+  /**
+   * Publishes only what the readiness probes say. A sync may wait for minutes, for an image or for a
+   * container that failed its liveness probe to exit, and Services must not wait with it.
+   */
+  private publishReadiness(): void {
+    const { clock, probes, status } = this.deps;
+    const before = status.current(this.pod);
+    const after = withReadiness(this.pod, before, probes.readiness, clock.now());
+    if (after !== before) status.set(this.pod, after);
   }
 
   private async run(): Promise<void> {
@@ -247,7 +261,15 @@ export class PodWorker {
     ) {
       this.callbacks.freed();
     }
-    const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
+    this.isInSync = true;
+    const result = await syncPod(
+      this.deps,
+      this.allocated,
+      this.state,
+      this.current.signal,
+    ).finally(() => {
+      this.isInSync = false;
+    });
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delayMs, untilDeadlineMs);
     this.terminate(getGracePeriod(this.pod));
