@@ -16,6 +16,11 @@ export interface StoreAccess {
   primary?: Pick<Role, "command" | "container" | "service" | "leaderOf"> | undefined;
   /** How long the system waits before it fails over. Missing if it isn't known to fail over. */
   failoverSeconds?: number | undefined;
+  /**
+   * How long an isolated primary may keep serving its open connections, if that can outlast the
+   * failover. The isolation then lasts this long.
+   */
+  isolationSeconds?: number | undefined;
   /** What in its configuration is known to permit the loss of acknowledged writes. */
   weaknesses?: Weakness[];
 }

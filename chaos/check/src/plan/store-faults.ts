@@ -36,7 +36,7 @@ export function buildStoreStep(
   { namespace, namespaces }: StorePlace,
   operation: { timeout: string; durationMs: number },
 ): Step {
-  const { primary, labels, replicas, container, failoverSeconds } = store;
+  const { primary, labels, replicas, container, failoverSeconds, isolationSeconds } = store;
   const selector = primary ? { role: ROLE } : { namespaces: [namespace], labelSelectors: labels };
   const lasting = (template: Step["template"]): Step => {
     if (!primary || failoverSeconds === undefined) {
@@ -59,16 +59,17 @@ export function buildStoreStep(
       return { template, durationMs: operation.durationMs, hasDeadline: false };
     }
 
-    case "primary-isolation":
+    case "primary-isolation": {
       // The clients are in kube-system, so they are the only ones that still reach it.
-      return lasting(
-        buildTemplate("isolate", "pods", {
-          mode: "one",
-          selector,
-          target: { mode: "all", selector: { namespaces, podPhaseSelectors: ["Running"] } },
-          externalTargets: [API_SERVICE],
-        }),
-      );
+      const template = buildTemplate("isolate", "pods", {
+        mode: "one",
+        selector,
+        target: { mode: "all", selector: { namespaces, podPhaseSelectors: ["Running"] } },
+        externalTargets: [API_SERVICE],
+      });
+      if (isolationSeconds === undefined) return lasting(template);
+      return { template, durationMs: 1000 * isolationSeconds, hasDeadline: true };
+    }
 
     case "primary-power-failure": {
       const target = primary ? { nodeOf: ROLE } : { address: [store.node] };

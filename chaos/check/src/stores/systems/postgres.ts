@@ -10,11 +10,13 @@ import type { System } from "./system.ts";
 const PORT = 5432;
 /** Patroni's default for the leader lock. */
 const TTL_SECONDS = 30;
-/**
- * An isolated primary of CloudNativePG fails its liveness probe after 30 seconds, and then serves its
- * connections for 180 more (`smartShutdownTimeout`).
- */
-const CLOUD_NATIVE_FAILOVER_SECONDS = 210;
+/** CloudNativePG waits for the primary to become unready, and then for its lease to expire. */
+const CLOUD_NATIVE_FAILOVER_SECONDS = 150;
+/** How long its default liveness probe may take to find that the primary is isolated. */
+const CLOUD_NATIVE_DETECTION_SECONDS = 40;
+/** The default time for which the primary then keeps serving its open connections. */
+const SMART_SHUTDOWN_SECONDS = 180;
+const MAX_ISOLATION_SECONDS = 600;
 const CLUSTER_LABEL = "cnpg.io/cluster";
 const PATRONI_FILE = z.object({ bootstrap: z.object({ dcs: z.object({}) }) });
 const SYNCHRONOUS_COST = "Each commit then waits for a standby, and fails without one.";
@@ -55,8 +57,18 @@ export const postgres: System = {
 
     const { namespace } = detector.workload;
     if (cluster) {
-      const weaknesses = [...access.weaknesses, ...describeCloudNative(cluster, namespace, server)];
-      return { ...access, failoverSeconds: CLOUD_NATIVE_FAILOVER_SECONDS, weaknesses };
+      const spec = findCloudNativeSpec(cluster, server);
+      const servedSeconds =
+        CLOUD_NATIVE_DETECTION_SECONDS + (spec?.smartShutdownTimeout ?? SMART_SHUTDOWN_SECONDS);
+      return {
+        ...access,
+        failoverSeconds: CLOUD_NATIVE_FAILOVER_SECONDS,
+        isolationSeconds: Math.min(
+          MAX_ISOLATION_SECONDS,
+          Math.max(CLOUD_NATIVE_FAILOVER_SECONDS, servedSeconds),
+        ),
+        weaknesses: [...access.weaknesses, ...describeCloudNative(cluster, namespace, spec)],
+      };
     }
     if (/patroni|spilo/.test(imageName) || /\bpatroni\b|^PATRONI_/m.test(configuration)) {
       const failoverSeconds = Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_SECONDS);
@@ -122,16 +134,26 @@ function findUnsyncedCommits({ configuration }: Server): Weakness[] {
 
 const CLOUD_NATIVE_CLUSTER = z.object({
   spec: z.object({
+    smartShutdownTimeout: z.number().optional(),
     minSyncReplicas: z.number().optional(),
     postgresql: z.object({ synchronous: z.unknown().optional() }).optional(),
   }),
 });
 
-function describeCloudNative(name: string, namespace: string, server: Server): Weakness[] {
+type CloudNativeSpec = z.output<typeof CLOUD_NATIVE_CLUSTER>["spec"];
+
+function findCloudNativeSpec(name: string, server: Server): CloudNativeSpec | undefined {
   const written = server.inventory.customResources.find(
     ({ kind, metadata }) => kind === "Cluster" && metadata.name === name,
   );
-  const { spec } = CLOUD_NATIVE_CLUSTER.safeParse(written).data ?? {};
+  return CLOUD_NATIVE_CLUSTER.safeParse(written).data?.spec;
+}
+
+function describeCloudNative(
+  name: string,
+  namespace: string,
+  spec: CloudNativeSpec | undefined,
+): Weakness[] {
   if (!spec || spec.minSyncReplicas || spec.postgresql?.synchronous) return [];
 
   const object = {
