@@ -13,7 +13,7 @@ jobs:
       - id: flotilla
         uses: OWNER/flotilla@v0.1.0 # OWNER is where Flotilla's repository is
         with:
-          workers: 0
+          workers: 0 # the check creates a cluster of its own
           check: chart
           check-from: base
           check-options: >-

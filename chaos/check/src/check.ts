@@ -8,7 +8,6 @@ import { run } from "@flotilla/process/command.ts";
 import type { StatusReply } from "@flotilla/rpc/control";
 import type { Adaptation } from "./adapt/index.ts";
 import { withLocalVolumes } from "./adapt/storage.ts";
-import { changesNothing } from "./adapt/upgrade.ts";
 import { findCopyProblem } from "./copies/conflicts.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
@@ -193,6 +192,7 @@ class Check {
   private facts: Fact[] = [];
   private readonly skippedRequests = new Set<string>();
   private images: string[] = [];
+  private oldImages: string[] = [];
   private maxLanes = 1;
   /** How long the first copy took. Hooks and operators can make that much longer than a pod's start. */
   private deploymentMs = 0;
@@ -277,8 +277,16 @@ class Check {
     const selected = selectScenarios(all, this.input.scenarios);
     this.oversized = listOversized(selected, workloads, this.input.availableMemoryBytes);
     const scenarios = selected.filter((scenario) => !this.oversized.includes(scenario));
-    if (upgrade && changesNothing(upgrade)) {
-      this.note("Both versions have the same objects, so the upgrade only runs their hooks");
+    const known = [
+      ...workloads.map(({ id }) => id),
+      ...objects.map(({ metadata }) => metadata.name),
+    ];
+    for (const { workload } of config.accept) {
+      if (workload && !known.includes(workload)) {
+        this.note(
+          `The check file accepts something of the workload ${workload}, which doesn't exist`,
+        );
+      }
     }
 
     const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
@@ -410,6 +418,7 @@ class Check {
       conditions: [
         ...(commit ? [["Commit", commit] as Fact] : []),
         ["Images", this.images.join(", ")],
+        ...(this.oldImages.length > 0 ? [["Old images", this.oldImages.join(", ")] as Fact] : []),
         [
           "Cluster",
           `${distribution}, ${formatCount(this.listWorkers().length, "worker")}, nftables mode, upstream's timing`,
@@ -486,7 +495,7 @@ class Check {
     this.untestedStores = untested;
     for (const { id, title } of ephemeral) {
       this.note(
-        `${id} (${title}) has one server and no claim, so its data ends with its pod. No writes were sent to it`,
+        `${id} (${title}) has one server and no claim, so its data ends with its pod. The scenarios of a primary don't apply to it`,
       );
     }
     return stores;
@@ -614,6 +623,7 @@ class Check {
 
     try {
       const copy = await pool.prepare(MAIN_LANE);
+      this.oldImages = listRunningImages(this.copies.listPods(copy.placement));
       return { copy, behavior: this.oldBehavior ?? behavior };
     } catch (error) {
       if (!this.deps.signal.aborted) await pool.remove(MAIN_LANE);

@@ -66,3 +66,8 @@ test("a Secret that only the new version names exists before the upgrade", () =>
   const { oldObjects } = run({ old: render("web:1", "a").slice(0, 1) });
   assert.ok(findSecret(oldObjects, "external"));
 });
+
+test("an upgrade that changes nothing says how to compare two images", () => {
+  const same = { old: render("web:2", "b"), upgrade: render("web:2", "b") };
+  assert.match(run(same).gaps.join(), /the same objects and images.*--from-set/);
+});

@@ -149,6 +149,12 @@ function listGaps({ old, installed, upgraded }: Drafts): string[] {
     );
   }
 
+  if (gaps.length === 0 && isDeepStrictEqual(old.objects, upgraded.objects)) {
+    gaps.push(
+      "A change of the code: both versions have the same objects and images. Build an image of each, and pass their tags, as in --set image.tag=new --from-set image.tag=old.",
+    );
+  }
+
   for (const object of installed.list("CustomResourceDefinition")) {
     if (upgraded.objects.some((other) => isSameObject(object, other))) continue;
     gaps.push(
@@ -160,7 +166,7 @@ function listGaps({ old, installed, upgraded }: Drafts): string[] {
 
 /**
  * Adapts the installation of the new version, and the upgrade from the old one.
- * @throws Error if an object is invalid or doesn't fit the check file, or if the versions are equal
+ * @throws Error if an object is invalid or doesn't fit the check file
  */
 export function adaptUpgrade(
   input: AdaptationInput,
@@ -197,7 +203,3 @@ export function adaptUpgrade(
   };
   return { ...installed, upgrade };
 }
-
-/** Returns whether an upgrade would change no object. */
-export const changesNothing = ({ oldObjects, newObjects }: Upgrade): boolean =>
-  isDeepStrictEqual(oldObjects, newObjects);

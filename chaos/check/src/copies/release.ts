@@ -4,7 +4,7 @@
 //
 // Like those tools, it goes on with the other objects if the API rejects one, and fails afterward.
 import { type Deployment, ignoreNotFound, isApiError, type KubeObject } from "@flotilla/api";
-import { errorMessage } from "@flotilla/base";
+import { errorMessage, sleep } from "@flotilla/base";
 import { isWorkloadKind } from "@flotilla/chaos-experiment";
 import {
   BlockedError,
@@ -26,6 +26,8 @@ import { describeObject, findSchema, isSameObject, relocate } from "./relocate.t
 
 /** The old version is running, so a hook that has failed this often isn't waiting for it. */
 const MAX_FAILED_PODS = 3;
+/** A change that replaces no pod, such as that of a Service, still takes a while to show. */
+const MIN_OBSERVATION_MS = 4000;
 
 export interface ReleaseInput {
   event: ReleaseEvent;
@@ -115,6 +117,11 @@ export class Release {
       await this.waitForWorkloads(wave, deps);
     }
     await this.runHooks(plan.after, deps);
+    await sleep(
+      deps.clock,
+      Math.max(0, record.appliedMs + MIN_OBSERVATION_MS - deps.clock.monotonic()),
+      deps.signal,
+    );
   }
 
   private async runHooks(hooks: readonly KubeObject[], deps: OperationDeps): Promise<void> {

@@ -367,7 +367,7 @@ export const rollbackFails = defineDiagnosis({
       ? explainLastingFailure(
           evidence,
           all,
-          "A rollback doesn't undo migrations or rewrite data. Keep them readable for the old version, or undo them in a pre-rollback hook.",
+          "A rollback doesn't undo what the new version has changed in schemas and data. Keep both readable for the old version, or change them back in a pre-rollback hook.",
         )
       : [],
 });

@@ -116,7 +116,8 @@ async function readOld(source: Source, { from, set }: OldVersion, kubectl: Envir
     ),
     ...(isChart(path) ? set.map((pair) => `--set=${pair}`) : []),
   ];
-  const origin = checkout ? `${from} (${checkout.commit})` : from;
+  const origin =
+    checkout && !from.startsWith(checkout.commit) ? `${from} (${checkout.commit})` : from;
   try {
     if (checkout && isChart(path)) await provideDependencies(path, oldPath, kubectl.signal);
     const manifests = await readManifests({ ...source, path: oldPath, helmArgs: oldArgs }, kubectl);
