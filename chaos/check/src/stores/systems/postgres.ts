@@ -10,7 +10,7 @@ import type { System } from "./system.ts";
 const PORT = 5432;
 /** Patroni's default for the leader lock. */
 const TTL_SECONDS = 30;
-/** CloudNativePG waits for the primary to become unready, and then for its lease to expire. */
+/** A failover of CloudNativePG can take more than two minutes if the primary is unreachable. */
 const CLOUD_NATIVE_FAILOVER_SECONDS = 150;
 /** How long its default liveness probe may take to find that the primary is isolated. */
 const CLOUD_NATIVE_DETECTION_SECONDS = 40;
