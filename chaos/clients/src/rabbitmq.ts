@@ -38,9 +38,14 @@ export const connectRabbitmq: Connect<RabbitmqConfig> = async (
       return { value: toInteger(message.content.toString()) };
     },
 
-    // AMQP 0-9-1 doesn't reveal it. See https://www.rabbitmq.com/docs/http-api-reference.
+    // AMQP 0-9-1 doesn't name a queue's leader. See https://www.rabbitmq.com/docs/http-api-reference.
     async findLeader() {
       if (!managementPort) throw new Error("managementPort isn't set");
+      if (tls) {
+        throw new Error(
+          "managementPort can't be used with tls, because it would send the password unencrypted",
+        );
+      }
       const path = [login.vhost, queue].map(encodeURIComponent).join("/");
       const credentials = Buffer.from(`${login.username}:${login.password}`).toString("base64");
       const response = await fetch(`http://${urlHost(host)}:${managementPort}/api/queues/${path}`, {
@@ -48,7 +53,6 @@ export const connectRabbitmq: Connect<RabbitmqConfig> = async (
         signal,
       });
       if (!response.ok) throw new Error(`the management API responded with ${response.status}`);
-      // `leader` comes from statistics that lag behind. `node` is the leader that the broker routes to.
       return QUEUE_INFO.parse(await response.json()).node;
     },
   };

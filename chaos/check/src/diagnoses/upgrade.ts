@@ -154,11 +154,17 @@ export const recreatedHook = defineDiagnosis({
 
       const effect = isAccount ? `invalidated the tokens of ${user.id}'s pods` : "stopped its pods";
       const quote = quoteError(evidence, listOldPods(evidence), { fromMs: atMs, toMs: endMs });
+      // Most pods never use their token, and a migration often starts at the same time.
+      const job = release.jobs.findLast(({ createdMs }) => createdMs <= first.endMs);
+      const alternative =
+        isAccount && job
+          ? ` If ${user.id} doesn't call the Kubernetes API, the Job ${job.name} has probably broken its running pods instead.`
+          : "";
       return {
         workload: user.id,
         failures,
         text: `they began to fail with "${first.error}"${quote} after the hook ${kind} ${name} was deleted and created again, which ${effect}`,
-        advice: `Make the ${kind} ${name} an ordinary object. If a hook needs one before the installation, give it its own.`,
+        advice: `Make the ${kind} ${name} an ordinary object. If a hook needs one before the installation, give it its own.${alternative}`,
       };
     }).slice(0, 1);
   },

@@ -8,7 +8,7 @@ import {
   parseLabelSelector,
   type Stored,
 } from "@flotilla/api";
-import { beforeFirst, type Clock, errorMessage, zip } from "@flotilla/base";
+import { afterLast, beforeFirst, type Clock, errorMessage, zip } from "@flotilla/base";
 import type { Role } from "@flotilla/chaos-experiment";
 import { durationToMs, listPrivileges, locatePod, SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
@@ -196,7 +196,7 @@ async function byLeader(
   }
 
   // A server is named after its pod, as in "db-0", "east-db-0" and "rabbit@db-0.db", or its address.
-  const host = leader.replace(/^.*@/, "");
+  const host = afterLast(leader, "@");
   const isLeader = ({ metadata, status }: Pod) =>
     host === status?.podIP || `-${beforeFirst(host, ".")}`.endsWith(`-${metadata.name}`);
   return {
