@@ -698,6 +698,12 @@ describe("dependencies", () => {
     ]);
   });
 
+  test("a memory limit doesn't excuse the failures of other pods that exit", () => {
+    const pods = ["web-1", "web-2"].map((name) => createPod(name, { exits: exitAt(500, 137) }));
+    const evidence = createEvidence("memory-limit", "web", [createWorkload("web", { pods })]);
+    assert.ok(!summarize(evidence, [fail(1000)]).includes("out-of-memory 1"));
+  });
+
   test("requests that hang with a slow dependency need a timeout", () => {
     const evidence = loseApi(createPod("web-1"), {}, "dependency-slow");
     const timeouts = every100Ms(0, 4000).map((atMs) =>

@@ -70,12 +70,20 @@ export const starvedOfCpu = defineDiagnosis({
   },
 });
 
-/** Takes the failures of a pod whose memory was full, if the application has recovered from that. */
+/**
+ * Takes the failures of a pod whose memory was full, if the application has recovered from that, and
+ * no other pod has gone down with it.
+ */
 export const outOfMemory = defineDiagnosis({
   name: "out-of-memory",
   isUnavoidable: true,
-  explain({ scenario, startMs, faultEndMs, hasRecovered }, all) {
+  explain({ scenario, workloads, startMs, faultEndMs, hasRecovered }, all) {
     if (scenario.type !== "memory-limit" || !hasRecovered) return [];
+    const exited = workloads
+      .flatMap(({ pods }) => pods)
+      .filter(({ exits }) => exits.some(({ atMs }) => atMs >= startMs));
+    if (exited.length > 1) return [];
+
     const failures = selectOverlapping(all, { fromMs: startMs, toMs: faultEndMs + PROXY_SYNC_MS });
     const text = `they failed while a pod of ${scenario.target} was at its memory limit`;
     return failures.length > 0 ? [{ failures, text }] : [];

@@ -104,13 +104,18 @@ test("a version whose requests keep failing has failed to replace the other", ()
 });
 
 test("a hook that the running pods need is the cause, instead of the Job that follows it", () => {
-  const recreate = (kind: string, name: string) => {
+  const recreate = (kind: string, name: string, text = "GET /") => {
     const web = replaceAt("web", 5000);
     Object.assign(web.object.spec.template.spec ?? {}, { serviceAccountName: "web" });
     const release = { jobs: [HOOK], recreated: [{ kind, name, atMs: 50 }] };
-    return summarize(release, failBetween(1000, 8000), { workloads: [web] });
+    const logs = [{ kind: "log" as const, atMs: 1000, source: "web-old", text }];
+    return summarize(release, failBetween(1000, 8000), { workloads: [web], logs });
   };
-  assert.deepEqual(recreate("ServiceAccount", "web"), ["recreated-hook web"]);
+  assert.deepEqual(recreate("ServiceAccount", "web", "list pods: Unauthorized"), [
+    "recreated-hook web",
+  ]);
+  // Nothing shows that the pods use their token.
+  assert.deepEqual(recreate("ServiceAccount", "web"), ["migration-breaks-old-pods migrate"]);
   assert.deepEqual(recreate("Deployment", "web"), ["recreated-hook web"]);
   // Another object may be the cause too, so the Job is only suspected.
   assert.deepEqual(recreate("Secret", "db"), ["migration-breaks-old-pods migrate"]);

@@ -15,6 +15,7 @@ import {
   getLatePeriod,
   hasResponse,
   isTimeout,
+  listLogLines,
   PROXY_SYNC_MS,
   quoteError,
   quoteLine,
@@ -128,6 +129,8 @@ const selectErrors = (evidence: Evidence, all: readonly Sample[]): Sample[] =>
 
 /** The API server caches the review of a token for ten seconds. */
 const TOKEN_CACHE_MS = 10_000;
+/** How clients of the Kubernetes API report that it has rejected their token. */
+const UNAUTHORIZED = /\b401\b|unauthori[sz]ed/i;
 
 /**
  * Detects hooks that the running pods need. Each release deletes a hook and creates it again, which
@@ -152,19 +155,20 @@ export const recreatedHook = defineDiagnosis({
         atMs <= first.endMs && first.startMs <= atMs + TOKEN_CACHE_MS + PROXY_SYNC_MS;
       if (!user || !isPrompt) return undefined;
 
+      // Most pods never use their token, so a Job at the same time is the likelier cause, unless a
+      // token was seen to be rejected.
+      const period = { fromMs: atMs, toMs: endMs };
+      const texts = [first.error ?? "", ...listLogLines(evidence, user.pods, period)];
+      const hasJob = release.jobs.some(({ createdMs }) => createdMs <= first.endMs);
+      if (isAccount && hasJob && !texts.some((text) => UNAUTHORIZED.test(text))) return undefined;
+
       const effect = isAccount ? `invalidated the tokens of ${user.id}'s pods` : "stopped its pods";
-      const quote = quoteError(evidence, listOldPods(evidence), { fromMs: atMs, toMs: endMs });
-      // Most pods never use their token, and a migration often starts at the same time.
-      const job = release.jobs.findLast(({ createdMs }) => createdMs <= first.endMs);
-      const alternative =
-        isAccount && job
-          ? ` If ${user.id} doesn't call the Kubernetes API, the Job ${job.name} has probably broken its running pods instead.`
-          : "";
+      const quote = quoteError(evidence, listOldPods(evidence), period);
       return {
         workload: user.id,
         failures,
         text: `they began to fail with "${first.error}"${quote} after the hook ${kind} ${name} was deleted and created again, which ${effect}`,
-        advice: `Make the ${kind} ${name} an ordinary object. If a hook needs one before the installation, give it its own.${alternative}`,
+        advice: `Make the ${kind} ${name} an ordinary object. If a hook needs one before the installation, give it its own.`,
       };
     }).slice(0, 1);
   },
@@ -202,7 +206,13 @@ export const migrationBreaksOldPods = defineDiagnosis({
       toMs,
     });
     const lastMs = failures.at(-1)?.endMs ?? first.endMs;
-    const hasLostObject = release.recreated.some(({ atMs }) => atMs <= beganMs);
+    const recreated = release.recreated
+      .filter(({ atMs }) => atMs <= beganMs)
+      .map(({ kind, name }) => `the ${kind} ${name}`);
+    const alternative =
+      recreated.length > 0
+        ? ` The release has also deleted and created ${recreated.join(" and ")} again, as it does with every hook. If the running pods use such an object, make it an ordinary one.`
+        : "";
     const quote = quoteError(evidence, listOldPods(evidence), {
       fromMs: first.startMs,
       toMs: lastMs,
@@ -211,10 +221,9 @@ export const migrationBreaksOldPods = defineDiagnosis({
       {
         workload: job.name,
         failures,
-        isObserved: beganMs < release.appliedMs && failures.length > 1 && !hasLostObject,
+        isObserved: beganMs < release.appliedMs && failures.length > 1 && recreated.length === 0,
         text: `the running pods failed with "${first.error}"${quote} for ${formatSeconds(lastMs - first.startMs)}, beginning ${formatSeconds(beganMs - job.createdMs)} after the ${job.isHook ? "hook" : "Job"} ${job.name} was created and before any pod was replaced`,
-        advice:
-          "Let each migration work with both versions, without long locks: add a column or a table in one release, switch the code to it, and only remove the old one in a later release.",
+        advice: `Let each migration work with both versions, without long locks: add a column or a table in one release, switch the code to it, and only remove the old one in a later release.${alternative}`,
       },
     ];
   },
