@@ -13,6 +13,8 @@ export interface Evidence extends Pick<Behavior, "calls" | "reached" | "consumer
   load: readonly Request[];
   /** The application's workloads, with the pods that they had during the run. */
   workloads: readonly ObservedWorkload[];
+  /** The pods of the cluster's DNS and of its Ingress proxy, which requests depend on too. */
+  addonPods: readonly PodRecord[];
   /** The connections that were open or attempted during the run. */
   connections: readonly ConnectionRecord[];
   /** An excerpt of the pods' logs, in chronological order and without the values of Secrets. */

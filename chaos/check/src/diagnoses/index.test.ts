@@ -481,6 +481,8 @@ describe("outages", () => {
         .isUnavoidable,
     );
     assert.deepEqual(summarize(loseNode("worker2"), [fail(58_000)]), ["unknown 1"]);
+    const addonPods = [createPod("coredns", { node: "worker1", ready: [[BEFORE_MS, 57_000]] })];
+    diagnoseOne({ ...loseNode("worker2"), addonPods }, [fail(58_000)], "undetected-node-failure");
 
     const { pod } = diagnoseOne(
       loseNode("worker1"),

@@ -261,9 +261,10 @@ export const undetectedNode = defineDiagnosis({
   name: "undetected-node-failure",
   isUnavoidable: true,
   explain(evidence, all) {
-    const { workloads, nodes, startMs, faultEndMs } = evidence;
-    const unreadyMs = workloads
-      .flatMap(({ pods }) => pods.filter((pod) => hasLostPower(evidence, pod)))
+    const { workloads, addonPods, nodes, startMs, faultEndMs } = evidence;
+    // The nodes of a zone are noticed up to 15 s apart, and the last may only have had a DNS server.
+    const unreadyMs = [...workloads.flatMap(({ pods }) => pods), ...addonPods]
+      .filter((pod) => hasLostPower(evidence, pod))
       .flatMap(({ readyPeriods }) => readyPeriods.filter(({ fromMs }) => fromMs < startMs))
       .map(({ toMs }) => Math.min(toMs, faultEndMs));
     if (unreadyMs.length === 0) return [];

@@ -133,6 +133,9 @@ function collectEvidence(
         startMs,
       ),
     })),
+    addonPods: recorder
+      .listPods(["kube-system"])
+      .filter(({ owner }) => owner?.name === "coredns" || owner?.name === "ingress"),
     connections: recorder
       .listConnections(steadyMs)
       .filter(({ server }) => namespaces.includes(server.namespace)),

@@ -126,6 +126,7 @@ export function createEvidence(
     consumers: [],
     blocked: [],
     hasRecovered: true,
+    addonPods: [],
     requestTimeoutMs: 5000,
     requests: 1600,
     failures: [],
