@@ -65,17 +65,19 @@ export function matchAttempts(
   failures: readonly Sample[],
   connections: readonly ConnectionRecord[],
 ): Match[] {
-  let last: Match | undefined;
+  // By the time at which they failed. A client with several channels waits for several at once.
+  const attempts = new Map<number, ConnectionRecord>();
   const matches: Match[] = [];
   for (const failure of failures) {
     const { startMs, endMs } = failure;
     const own = connections.find(
       (each) => startMs - TOLERANCE_MS <= each.startMs && each.startMs <= endMs + TOLERANCE_MS,
     );
-    if (own) last = { failure, connection: own };
+    if (own) attempts.set(endMs, own);
 
-    const isWithLast = last && Math.abs(last.failure.endMs - endMs) <= TOLERANCE_MS;
-    if (last && isWithLast) matches.push({ failure, connection: last.connection });
+    const connection =
+      own ?? attempts.entries().find(([atMs]) => Math.abs(atMs - endMs) <= TOLERANCE_MS)?.[1];
+    if (connection) matches.push({ failure, connection });
   }
   return matches;
 }
