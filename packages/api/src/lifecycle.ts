@@ -41,7 +41,6 @@ export interface DeleteOptionsBody {
   orphanDependents?: boolean;
   propagationPolicy?: string;
   dryRun?: string[];
-  ignoreStoreReadErrorWithClusterBreakingPotential?: boolean;
 }
 
 export type DeleteDecision =

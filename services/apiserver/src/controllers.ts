@@ -1,3 +1,4 @@
+import { sleep } from "@flotilla/base";
 import type { Aggregator } from "./aggregation/aggregator.ts";
 import { startAuthenticationConfig } from "./aggregation/authentication-config.ts";
 import { KubernetesService } from "./bootstrap/kubernetes-service.ts";
@@ -14,6 +15,9 @@ import { ReservationRepair } from "./network/reservation-repair.ts";
 import type { ServiceNetwork } from "./network/service-hook.ts";
 import { fillCaches, type ServerContext } from "./registry/context.ts";
 import type { Certificates } from "./tls/certificates.ts";
+
+/** Upstream's default for --storage-initialization-timeout. */
+const STORAGE_TIMEOUT_SECONDS = 60;
 
 export interface ControllersDeps {
   ctx: ServerContext;
@@ -56,11 +60,8 @@ export class Controllers {
     const withRetry = (fn: () => Promise<void>) => retryUntilSuccess(this.deps.ctx, signal, fn);
     const ctx = await fillCaches(this.deps.ctx);
     // Admission plugins read what they need from the caches.
-    hooks.finish(
-      "generic-apiserver-start-informers",
-      "storage-readiness",
-      "start-apiserver-admission-initializer",
-    );
+    hooks.finish("generic-apiserver-start-informers", "start-apiserver-admission-initializer");
+    void this.waitForStorage(ctx);
 
     startCustomResources(ctx, signal);
     hooks.finish(
@@ -113,6 +114,19 @@ export class Controllers {
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.service?.leave();
+  }
+
+  /** Finishes the hook storage-readiness when all resources can be listed, or after a minute. */
+  private async waitForStorage({ clock, log, store }: ServerContext): Promise<void> {
+    const { signal } = this.stopping;
+    for (let seconds = 0; !store.isReadable && !signal.aborted; seconds++) {
+      if (seconds === STORAGE_TIMEOUT_SECONDS) {
+        log.error("Deadline exceeded while waiting for storage readiness... ignoring");
+        break;
+      }
+      await sleep(clock, 1000, signal);
+    }
+    this.deps.hooks.finish("storage-readiness");
   }
 
   private get advertised() {

@@ -46,11 +46,6 @@ const ETCD_START_TIMEOUT_MS = 20_000;
 export interface CoreDeps extends MainDeps {
   /** Opens connections to etcd. By default they use real sockets. */
   dial?: Dial;
-  /**
-   * Called if etcd was restored from a snapshot, after which the server must restart. Without it, a
-   * restore goes unnoticed.
-   */
-  onEtcdRestored?: (reason: string) => void;
   /** Called if etcd doesn't respond soon after the start. Without it, the server keeps waiting. */
   onEtcdUnavailable?: () => void;
   validationThread?: ServerContext["validationThread"];
@@ -216,6 +211,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
 
       storage.start();
       authentication.start();
+      limits.start?.();
       const started = begin();
       started.catch((error) => log.error("bootstrap failed", { error }));
       return started;
@@ -234,6 +230,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     },
     async close() {
       await audit?.close();
+      limits.stop?.();
       kubelets.close();
       admission.close();
       store.stop();

@@ -7,22 +7,11 @@ import { withDefaultAudit } from "./flags/audit.ts";
 import { FLAGS } from "./flags.ts";
 import { ValidationThread } from "./registry/validation/thread.ts";
 
-/** Time to flush the final watch events, which make clients relist. */
-const EXIT_DELAY_MS = 250;
-
 await runMain(
   "kube-apiserver",
   "Serves the Kubernetes API over REST and gRPC; the only component that talks to etcd.",
   FLAGS,
   async (flags, deps) => {
-    // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts
-    // a new process, which has none.
-    const onEtcdRestored = (reason: string) => {
-      deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", {
-        reason,
-      });
-      deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
-    };
     const onEtcdUnavailable = () => {
       if (deps.isClusterStarting) return;
       deps.log.error(
@@ -34,7 +23,7 @@ await runMain(
     const config = await readConfig(flags, deps);
     const validationThread = new ValidationThread(deps.clock);
     return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) =>
-      createApiServer({ ...deps, onEtcdRestored, onEtcdUnavailable, validationThread }, config),
+      createApiServer({ ...deps, onEtcdUnavailable, validationThread }, config),
     );
   },
   withDefaultAudit,

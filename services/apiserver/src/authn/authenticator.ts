@@ -1,5 +1,7 @@
 import { apiError } from "@flotilla/api";
+import { type Clock, rfc3339 } from "@flotilla/base";
 import type { Call, ClientCertificate, User } from "../request/call.ts";
+import { cacheTokens } from "./token-cache.ts";
 
 export const AUTHENTICATED = "system:authenticated";
 export const UNAUTHENTICATED = "system:unauthenticated";
@@ -12,7 +14,10 @@ export interface TokenUser {
 }
 
 /** The request fields that an authenticator may write to: audit annotations and client warnings. */
-export type AuthenticationOutput = Pick<Call, "annotations" | "warnings">;
+export interface AuthenticationOutput extends Pick<Call, "annotations" | "warnings"> {
+  /** Takes the reason why a token was rejected, for the log. It must not depend on the token. */
+  reject?(reason: string): void;
+}
 
 /**
  * Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the
@@ -54,6 +59,9 @@ export interface Authenticator {
 }
 
 interface AuthenticatorSettings {
+  clock: Clock;
+  /** Logs why a request was rejected. The client is only told "Unauthorized". */
+  logRejection(reason: string): void;
   /** Returns whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean;
   audiences: readonly string[];
@@ -66,9 +74,15 @@ interface AuthenticatorSettings {
  */
 export function createAuthenticator(
   tokens: readonly TokenAuthenticator[],
-  { allowsAnonymous, audiences: apiAudiences, frontProxies }: AuthenticatorSettings,
+  {
+    clock,
+    logRejection,
+    allowsAnonymous,
+    audiences: apiAudiences,
+    frontProxies,
+  }: AuthenticatorSettings,
 ): Authenticator {
-  const token: Authenticator["token"] = async (text, output, audiences = apiAudiences) => {
+  const authenticateToken = cacheTokens(clock, async (text, audiences, output) => {
     for (const authenticator of tokens) {
       const found = await authenticator(text, audiences, output);
       if (found) {
@@ -76,25 +90,39 @@ export function createAuthenticator(
       }
     }
     return undefined;
-  };
+  });
 
   return {
-    token,
+    token: (text, output, audiences = apiAudiences) => authenticateToken(text, audiences, output),
     async authenticate(call) {
       const { certificate, bearerToken, frontProxy, badCertificate } = call.credentials;
-      if (
+      const reasons: string[] = [];
+
+      // A connection may outlive its certificate, so the date is checked for each request.
+      const notAfterMs = frontProxy?.notAfterMs ?? certificate?.notAfterMs;
+      if (notAfterMs !== undefined && clock.now() > notAfterMs) {
+        reasons.push(
+          `x509: certificate has expired or is not yet valid: after ${rfc3339(notAfterMs)}`,
+        );
+      } else if (
         frontProxy &&
         (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName))
       ) {
         return withAuthenticatedGroup(frontProxy.user);
+      } else if (certificate) {
+        return getCertificateUser(certificate);
       }
-      if (certificate) return getCertificateUser(certificate);
 
       if (bearerToken !== undefined) {
-        const found = await token(bearerToken, call);
+        reasons.push("invalid bearer token");
+        const { annotations, warnings } = call;
+        const output = { annotations, warnings, reject: (reason: string) => reasons.push(reason) };
+        const found = await authenticateToken(bearerToken, apiAudiences, output);
         if (found) return found.user;
       }
-      if (bearerToken !== undefined || badCertificate || !allowsAnonymous(call.info.path)) {
+
+      if (reasons.length > 0) logRejection(reasons.join(", "));
+      if (reasons.length > 0 || badCertificate || !allowsAnonymous(call.info.path)) {
         throw unauthorized();
       }
       return ANONYMOUS;

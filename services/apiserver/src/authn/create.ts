@@ -2,6 +2,7 @@ import type { Secret } from "@flotilla/api";
 import type { BaseDeps } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { EtcdStore } from "../storage/etcd-store.ts";
+import { rejectionLog } from "../tls/rejection-log.ts";
 import { type Authenticator, createAuthenticator, forAudiences } from "./authenticator.ts";
 import { bootstrapTokenAuthenticator } from "./bootstrap-token.ts";
 import { type AuthenticationSettings, JwtAuthenticator } from "./jwt/create.ts";
@@ -63,6 +64,8 @@ export function createAuthentication(
       forAudiences(jwtAuthenticator.authenticate, audiences),
     ],
     {
+      clock,
+      logRejection: rejectionLog(clock, deps.log),
       allowsAnonymous: (path) => jwtAuthenticator.allowsAnonymous(path),
       audiences,
       frontProxies: config.aggregation.requestHeader.allowedNames,

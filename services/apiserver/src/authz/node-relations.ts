@@ -106,7 +106,7 @@ export class NodeRelations {
       if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node);
     };
     const cache = this.store.cache("pods");
-    for (const entry of cache.readable(resourcePrefix("pods"))) {
+    for (const entry of cache.scan(resourcePrefix("pods"))) {
       add(entry.key, getNodeName(entry.object));
     }
     cache.subscribe(cache.lastRevision, ({ type, entry, previous }: Change) => {

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { KeyValue } from "@flotilla/rpc/etcd/kv";
-import { resourcePrefix } from "../storage/keys.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { buildCheckAttributes } from "./attributes.ts";
 import { RbacAuthorizer } from "./rbac.ts";
@@ -68,25 +66,6 @@ test("decisions about very long paths are not cached", () => {
   const longPath = `/${"x".repeat(10_000)}`;
   assert.equal(send("/short"), send("/short"));
   assert.notEqual(send(longPath), send(longPath));
-});
-
-test("a role that can't be read grants nothing, and all others still count", () => {
-  const store = new MemoryStore().seed(
-    "clusterroles",
-    role("r", GET("pods")),
-    role("sealed", GET("secrets")),
-  );
-  for (const name of ["r", "sealed"]) {
-    store.seed("clusterrolebindings", bind(name, name, { kind: "User", name: "jane" }));
-  }
-  const authorizer = new RbacAuthorizer(store as never);
-  assert.ok(may(authorizer, "pods") && may(authorizer, "secrets"));
-  store.cache("clusterroles").markUnreadable(`${resourcePrefix("clusterroles")}sealed`, {
-    reason: "no key",
-    kv: KeyValue.create({}),
-  });
-  store.seed("clusterroles", role("more", []));
-  assert.deepEqual([may(authorizer, "pods"), may(authorizer, "secrets")], [true, false]);
 });
 
 test("a decision names the binding that allows a request, or the missing roles that bindings reference", () => {

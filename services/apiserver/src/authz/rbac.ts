@@ -104,13 +104,9 @@ export class RbacAuthorizer implements Authorizer {
   }
 
   private refresh(): void {
-    const version = this.sources
-      .map((cache) => `${cache.lastRevision}.${cache.size}.${cache.unreadableValues.size}`)
-      .join();
+    const version = this.sources.map((cache) => `${cache.lastRevision}.${cache.size}`).join();
     if (version === this.builtAt) return;
     this.decisions.clear();
-    // An unreadable role grants nothing. All others still apply, so that one corrupt value doesn't
-    // lock out all users.
     this.index = this.build();
     this.builtAt = version;
   }

@@ -10,7 +10,8 @@ import { healthChecks } from "./health-checks.ts";
 
 test("unfinished post-start hooks fail /readyz immediately, and /livez after the grace period", () => {
   const clock = new FakeClock();
-  const store = { ready: true, fault: undefined as string | undefined };
+  const cache = { isSynced: true };
+  const store = { ready: true, cache: (_: string) => cache };
   const hooks = new PostStartHooks(clock, 60_000);
   const checks = healthChecks(clock, store as EtcdStore, new Readiness(clock), hooks);
   const getCode = (path: string, query = "") => {
@@ -22,9 +23,9 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   assert.equal(getCode("/livez"), 500);
   hooks.finish(...hooks.names);
   assert.deepEqual([getCode("/readyz"), getCode("/livez")], [200, 200]);
-  Object.assign(store, { staleness: "no response" });
+  cache.isSynced = false;
   assert.deepEqual([getCode("/readyz"), getCode("/livez")], [500, 200]);
-  store.fault = "no leader";
+  store.ready = false;
   assert.deepEqual([getCode("/livez"), getCode("/livez", "exclude=etcd")], [500, 200]);
 });
 

@@ -1,6 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import type { Readiness } from "../bootstrap/readiness.ts";
+import { INFORMED } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { HealthCheck } from "./health.ts";
 
@@ -30,15 +31,15 @@ export function healthChecks(
     // this response.
     { name: "log", on: ALL, check: () => undefined },
     { name: "etcd", on: ALL, ...createEtcdCheck(clock, store) },
-    {
-      name: "etcd-readiness",
-      on: ["readyz"],
-      ...createEtcdCheck(clock, store, () => store.staleness),
-    },
+    { name: "etcd-readiness", on: ["readyz"], ...createEtcdCheck(clock, store) },
     {
       name: "informer-sync",
       on: ["readyz"],
-      check: () => (store.ready ? undefined : "caches are not synced"),
+      check() {
+        const waiting = INFORMED.filter((kind) => !store.ready || !store.cache(kind).isSynced);
+        if (waiting.length === 0) return undefined;
+        return `${waiting.length} informers not started yet: [${waiting.join(" ")}]`;
+      },
     },
     ...hooks.names.flatMap((name) => started(`poststarthook/${name}`, name)),
     ...started("autoregister-completion", "kube-apiserver-autoregistration"),
@@ -54,11 +55,7 @@ export function healthChecks(
  * Creates a health check of etcd. As upstream, each check reads from etcd by itself, at most twice
  * per timeout. In between, it reports the result of its newest read.
  */
-function createEtcdCheck(
-  clock: Clock,
-  store: EtcdStore,
-  checkMore?: () => string | undefined,
-): Pick<HealthCheck, "probe" | "check"> {
+function createEtcdCheck(clock: Clock, store: EtcdStore): Pick<HealthCheck, "probe" | "check"> {
   let probedMs = Number.NEGATIVE_INFINITY;
   let last: { startedMs: number; error?: string | undefined } = { startedMs: probedMs };
 
@@ -71,7 +68,9 @@ function createEtcdCheck(
       const error = await store.ping(ETCD_TIMEOUT_MS);
       if (startedMs > last.startedMs) last = { startedMs, error };
     },
-    check: () =>
-      store.fault ?? (last.error ? `error getting data from etcd: ${last.error}` : checkMore?.()),
+    check() {
+      if (!store.ready) return "etcd is unavailable";
+      return last.error && `error getting data from etcd: ${last.error}`;
+    },
   };
 }

@@ -9,6 +9,7 @@ import { dumpPage } from "./dump.ts";
 import { FlowController } from "./fairness.ts";
 import { Inflight } from "./inflight.ts";
 import { registerFairnessMetrics } from "./metrics.ts";
+import { WorkEstimator } from "./work-estimator.ts";
 
 export interface LimitsConfig {
   /** The value of --enable-priority-and-fairness. */
@@ -23,10 +24,9 @@ export interface Limits extends Pick<Inflight, "run"> {
    * Returns a debugging page about the limits, or undefined if the request isn't for such a page.
    */
   page?(call: Call): Reply | undefined;
+  start?(): void;
+  stop?(): void;
 }
-
-/** A request may be queued for this fraction of its timeout, as upstream. */
-const WAIT_FRACTION = 1 / 4;
 
 /**
  * Returns API Priority and Fairness or, if that is disabled or there are no seats, the
@@ -41,20 +41,22 @@ export function createLimits(
 ): Limits {
   const seats = maxInflight.reading + maxInflight.mutating;
   if (!fairness || seats === 0) return new Inflight(maxInflight.reading, maxInflight.mutating);
-  const countObjects = ({ info }: Call): number => {
+  const estimator = new WorkEstimator(({ info }) => {
     const def = definitions.find(info.group, info.version, info.resource);
-    return def?.storage ? store.cache(storageName(def)).size : 0;
-  };
+    return def?.storage ? store.cache(storageName(def)) : undefined;
+  });
   const deps = {
     clock,
     flowSchemas: store.cache("flowschemas"),
     priorityLevels: store.cache("prioritylevelconfigurations"),
-    countObjects,
+    estimator,
   };
-  const created = new FlowController(deps, { seats, waitMaxMs: requestTimeoutMs * WAIT_FRACTION });
+  const created = new FlowController(deps, { seats, requestTimeoutMs });
   registerFairnessMetrics(metrics, created);
   return {
     run: (call, handler) => created.run(call, handler),
     page: (call) => dumpPage(created, call),
+    start: () => created.start(),
+    stop: () => created.stop(),
   };
 }

@@ -1,10 +1,10 @@
-import { rfc3339Micro } from "@flotilla/base";
+import { formatDuration, rfc3339Micro } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { FlowController } from "./fairness.ts";
 import type { PriorityLevel, Rejection } from "./priority-level.ts";
 
-type Levels = Pick<FlowController, "levels" | "exempt">;
+type Levels = Pick<FlowController, "levels">;
 
 const ROOT = "/debug/api_priority_and_fairness/";
 /** A level may have millions of queues. Empty queues above this index are omitted. */
@@ -34,7 +34,7 @@ const PAGES = new Map<string, (fairness: Levels, details: boolean) => Rows>([
   ["dump_requests", requests],
 ]);
 
-function priorityLevels({ levels, exempt }: Levels): Rows {
+function priorityLevels({ levels }: Levels): Rows {
   const header = ["ActiveQueues", "IsIdle", "IsQuiescing", "WaitingRequests", "ExecutingRequests"];
   const counted = (level: PriorityLevel, ...reasons: Rejection[]) =>
     reasons.reduce((sum, reason) => sum + (level.rejected.get(reason) ?? 0), 0);
@@ -48,18 +48,6 @@ function priorityLevels({ levels, exempt }: Levels): Rows {
       "TimedoutRequests",
       "CancelledRequests",
     ],
-    ...[...exempt].map(([name, { running, dispatched }]) => [
-      name,
-      0,
-      running === 0,
-      false,
-      0,
-      running,
-      dispatched,
-      0,
-      0,
-      0,
-    ]),
     ...[...levels.values()].map((level) => [
       level.name,
       [...level.queues.values()].filter(({ waiting }) => waiting.length > 0).length,
@@ -75,7 +63,7 @@ function priorityLevels({ levels, exempt }: Levels): Rows {
   ];
 }
 
-function queues({ levels, exempt }: Levels): Rows {
+function queues({ levels }: Levels): Rows {
   const names = [
     "PendingRequests",
     "ExecutingRequests",
@@ -88,7 +76,6 @@ function queues({ levels, exempt }: Levels): Rows {
 
   const rows: Rows = [["PriorityLevelName", "Index", ...names]];
   const none = (name: string) => [name, ...Array<string>(names.length + 1).fill(NONE)];
-  for (const name of exempt.keys()) rows.push(none(name));
 
   for (const level of levels.values()) {
     const count = Math.min(level.limits.queuing?.queues ?? 0, MAX_QUEUES_LISTED);
@@ -105,9 +92,6 @@ function queues({ levels, exempt }: Levels): Rows {
         seatsRunning: 0,
         nextStart: 0,
       };
-      const seats = waiting.reduce((sum, one) => sum + one.seats, 0);
-      // A request occupies a constant number of seats, so InitialSeatsSum and MaxSeatsSum are
-      // equal.
       rows.push([
         level.name,
         index,
@@ -115,8 +99,8 @@ function queues({ levels, exempt }: Levels): Rows {
         running,
         seatsRunning,
         `${nextStart.toFixed(8)}ss`,
-        seats,
-        seats,
+        waiting.reduce((sum, { work }) => sum + work.initialSeats, 0),
+        waiting.reduce((sum, { seats }) => sum + seats, 0),
         NONE,
       ]);
     }
@@ -134,6 +118,8 @@ function requests({ levels }: Levels, details: boolean): Rows {
     "FlowDistingsher",
     "ArriveTime",
     "InitialSeats",
+    "FinalSeats",
+    "AdditionalLatency",
   ];
   const more = [
     "UserName",
@@ -151,12 +137,13 @@ function requests({ levels }: Levels, details: boolean): Rows {
     for (const { index, waiting } of level.queues.values()) {
       for (const [
         position,
-        { call, schema, distinguisher, arrivedMs, seats },
+        { call, schema, distinguisher, arrivedMs, work },
       ] of waiting.entries()) {
         const { verb, path, namespace, name, group, version, resource, subresource } = call.info;
         const apiVersion = group === "" ? version : `${group}/${version}`;
         rows.push([
-          ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrivedMs), seats],
+          ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrivedMs)],
+          ...[work.initialSeats, work.finalSeats, formatDuration(work.additionalMs)],
           ...(details
             ? [call.user.name, verb, path, namespace, name, apiVersion, resource, subresource]
             : []),

@@ -3,12 +3,15 @@ import { test } from "node:test";
 import { sleep } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import type { Call } from "../request/call.ts";
+import { Delivery } from "../request/delivery.ts";
 import type { Reply } from "../request/reply.ts";
 import { parseRequestInfo } from "../request/request-info.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { dumpPage } from "./dump.ts";
 import { FlowController } from "./fairness.ts";
+import { RetryAfter } from "./retry-after.ts";
 import { deal } from "./shuffle-shard.ts";
+import { WorkEstimator } from "./work-estimator.ts";
 
 const REPLY: Reply = { type: "document", code: 200, contentType: "text/plain", body: "" };
 const SEATS = 20;
@@ -20,14 +23,9 @@ function setup(seats = SEATS) {
     flowSchemas: store.cache("flowschemas"),
     priorityLevels: store.cache("prioritylevelconfigurations"),
   };
-  return {
-    clock,
-    store,
-    fairness: new FlowController(
-      { clock, ...caches, countObjects: () => 1000 },
-      { seats, waitMaxMs: 1000 },
-    ),
-  };
+  const estimator = new WorkEstimator(() => ({ size: 1000, bytes: 5_000_000 }));
+  const config = { seats, requestTimeoutMs: 4000 };
+  return { clock, store, fairness: new FlowController({ clock, ...caches, estimator }, config) };
 }
 
 const createLevel = (name: string, limited: object) => ({
@@ -104,7 +102,7 @@ const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 const count = (users: string[], user: string) => users.filter((one) => one === user).length;
 
 test("a client that sends too many requests doesn't starve another client of the same level", async () => {
-  const { fairness } = setup();
+  const { fairness } = setup(150);
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 400; i++) blocking.send("flood");
   await nextTick();
@@ -163,11 +161,12 @@ test("a request that waits too long is rejected, and a canceled request leaves i
   }
 });
 
-test("a list takes more seats if it reads more objects", async () => {
+test("a list takes a seat for each 100 kB that it holds in memory", async () => {
   const { fairness } = setup(600);
   const taken = async (query: string) => {
     let seats = 0;
-    await fairness.run(createCall("a", "/api/v1/pods", undefined, query), async () => {
+    const groups = ["system:authenticated", "system:serviceaccounts"];
+    await fairness.run(createCall("a", "/api/v1/pods", groups, query), async () => {
       seats = [...fairness.levels.values()].reduce((sum, level) => sum + level.seatsRunning, 0);
       return REPLY;
     });
@@ -177,11 +176,76 @@ test("a list takes more seats if it reads more objects", async () => {
     [
       await taken(""),
       await taken("limit=50"),
-      await taken("limit=500"),
-      await taken("limit=50&labelSelector=a"),
+      await taken("fieldSelector=metadata.name%3Da"),
+      await taken("limit=500&continue=a"),
+      await taken("limit=50&continue=a&labelSelector=a"),
+      await taken("watch=1"),
+      await taken("watch=1&resourceVersion=7"),
     ],
-    [10, 1, 5, 10],
+    [10, 3, 1, 25, 25, 10, 1],
   );
+});
+
+test("a request keeps its seats until its response has been sent", async () => {
+  const { fairness } = setup();
+  const delivery = new Delivery();
+  await fairness.run({ ...createCall("a"), delivery }, async () => REPLY);
+  const level = fairness.levels.get("global-default")!;
+  assert.equal(level.seatsRunning, 1);
+  delivery.finish();
+  assert.equal(level.seatsRunning, 0);
+});
+
+test("a write takes seats for the watches that get its event", () => {
+  const estimator = new WorkEstimator(() => undefined);
+  const closing = new AbortController();
+  const watch = (count: number, path: string, query = "") => {
+    const call = { ...createCall("a", path, [], `watch=1&${query}`), signal: closing.signal };
+    for (let i = 0; i < count; i++) estimator.addWatch(call);
+  };
+  watch(150, "/api/v1/pods");
+  watch(50, "/api/v1/namespaces/a/pods", "fieldSelector=metadata.name%3Dx");
+  watch(500, "/api/v1/namespaces/b/pods");
+  watch(500, "/api/v1/pods", "fieldSelector=spec.nodeName%3Dworker1");
+
+  const call = createCall("a");
+  const write = { ...call, info: { ...call.info, verb: "update" } };
+  const estimate = () => Object.values(estimator.estimate(write, 30));
+  assert.deepEqual(estimate(), [1, 10, 10]);
+  closing.abort();
+  assert.deepEqual(estimate(), [1, 0, 0]);
+});
+
+test("a busy level borrows idle seats after ten seconds, and returns them as they are needed", async (t) => {
+  const { clock, fairness } = setup(600);
+  fairness.start();
+  t.after(() => fairness.stop());
+  const blocking = new BlockingRequests(fairness);
+  const flood = async (user: string, groups: string[]) => {
+    await clock.advanceAsync(9500);
+    for (let i = 0; i < 300; i++) blocking.send(user, createCall(user, undefined, groups));
+    await clock.advanceAsync(500);
+  };
+  const level = (name: string) => fairness.levels.get(name)!;
+
+  await flood("a", ["system:authenticated"]);
+  const busy = level("global-default");
+  assert.ok(busy.currentLimit > busy.limits.nominal, `${busy.currentLimit}`);
+  assert.ok(level("workload-low").currentLimit < level("workload-low").limits.nominal);
+
+  await flood("b", ["system:authenticated", "system:serviceaccounts"]);
+  assert.ok(level("workload-low").currentLimit >= level("workload-low").limits.nominal);
+  for (const { currentLimit, limits } of fairness.levels.values()) {
+    assert.ok(currentLimit >= limits.lower);
+  }
+});
+
+test("Retry-After doubles while many requests are rejected, and then shrinks", () => {
+  const retryAfter = new RetryAfter();
+  const rejectMany = (second: number) =>
+    Array.from({ length: 10 }, () => retryAfter.next(1000 * second))[0];
+  assert.deepEqual([0, 1, 2, 3, 4, 5, 6, 7].map(rejectMany), [1, 2, 2, 4, 4, 4, 4, 8]);
+  assert.deepEqual([retryAfter.next(60_000), retryAfter.next(70_000)], [7, 6]);
 });
 
 test("a hand consists of different queues, and two flows rarely have the same hand", () => {
@@ -354,7 +418,7 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
 
   const [, first] = page("dump_requests", "includeRequestDetails=1")!;
   assert.deepEqual(
-    [first![0], first![1], first![4], first![7], first![8]],
+    [first![0], first![1], first![4], first![9], first![10]],
     ["mine", "all", "jane", "jane", "get"],
   );
   assert.equal(page("dump_nothing"), undefined);

@@ -1,5 +1,5 @@
-import { apiError, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { type ApiError, apiError, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "@flotilla/api";
+import { type Clock, getOrInsert, parseDuration, type Timer } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
@@ -7,6 +7,7 @@ import { resourcePrefix } from "../storage/keys.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import { getDistinguisher, matchesSchema } from "./classify.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
+import { FlowSeries } from "./flow-series.ts";
 import type { FlowSchema, PriorityLevelConfiguration } from "./objects.ts";
 import {
   type Done,
@@ -16,18 +17,15 @@ import {
   type Rejection,
   type Waiting,
 } from "./priority-level.ts";
-import { byUtilization, mayRun } from "./seats.ts";
-import { computeSeats } from "./work-estimator.ts";
+import { ADJUSTMENT_PERIOD_MS, divideSeats } from "./seats.ts";
+import { runUntilSent } from "./until-sent.ts";
+import { countSeats, type Work, type WorkEstimator } from "./work-estimator.ts";
 
 export interface FlowControllerDeps {
   clock: Clock;
   flowSchemas: WatchCache;
   priorityLevels: WatchCache;
-  /**
-   * Returns how many objects the requested resource has. This determines how many seats a list
-   * takes.
-   */
-  countObjects(call: Call): number;
+  estimator: WorkEstimator;
 }
 
 export interface FairnessConfig {
@@ -36,10 +34,13 @@ export interface FairnessConfig {
    * --max-mutating-requests-inflight.
    */
   seats: number;
-  /** A request that waits longer is rejected. */
-  waitMaxMs: number;
+  /** The timeout of a request that asks for no shorter one. */
+  requestTimeoutMs: number;
 }
 
+/** A request may be queued for this fraction of its timeout, as upstream. */
+const WAIT_FRACTION = 1 / 4;
+const MAX_WAIT_MS = 60_000;
 const CATCH_ALL = "catch-all";
 
 /**
@@ -52,10 +53,14 @@ interface ResolvedConfig {
   uids: Map<string, string>;
 }
 
-/** Counts the requests of an exempt level, which never wait. */
-export interface ExemptLevel {
-  running: number;
-  dispatched: number;
+/** A request that has been classified. */
+interface Request {
+  call: Call;
+  schema: FlowSchema;
+  level: PriorityLevel;
+  series: FlowSeries;
+  work: Work;
+  seats: number;
 }
 
 /**
@@ -71,16 +76,28 @@ export class FlowController {
   private readonly deps: FlowControllerDeps;
   private readonly config: FairnessConfig;
   readonly levels = new Map<string, PriorityLevel>();
-  readonly exempt = new Map<string, ExemptLevel>();
+  /** The counters of each flow schema, by "SCHEMA/LEVEL". */
+  readonly series = new Map<string, FlowSeries>();
   private resolved: ResolvedConfig = { version: "", schemas: [], uids: new Map() };
+  private adjustments: Timer | undefined;
 
   constructor(deps: FlowControllerDeps, config: FairnessConfig) {
     this.deps = deps;
     this.config = config;
   }
 
+  /** Starts to divide the seats among the levels periodically. */
+  start(): void {
+    this.adjustments = this.deps.clock.setInterval(() => this.adjust(), ADJUSTMENT_PERIOD_MS);
+  }
+
+  stop(): void {
+    this.adjustments?.cancel();
+  }
+
   /**
-   * Runs `handler` when the request has its seats.
+   * Runs `handler` when the request has its seats. It keeps them until its response has been sent,
+   * so a client that reads slowly occupies them.
    * @throws ApiError TooManyRequests
    */
   run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
@@ -89,129 +106,144 @@ export class FlowController {
     if (isLongRunning(call) && call.info.verb !== "watch") return handler();
     this.refresh();
     const schema = this.classify(call);
-    const levelName = schema.spec.priorityLevelConfiguration.name;
-    this.setResponseHeaders(call, schema, levelName);
-    const exempt = this.exempt.get(levelName);
-    return exempt ? runExempt(exempt, handler) : this.runLimited(call, schema, levelName, handler);
-  }
+    const level =
+      this.levels.get(schema.spec.priorityLevelConfiguration.name) ?? this.levels.get(CATCH_ALL)!;
+    this.setResponseHeaders(call, schema, level.name);
 
-  private async runLimited(
-    call: Call,
-    schema: FlowSchema,
-    levelName: string,
-    handler: () => Promise<Reply>,
-  ): Promise<Reply> {
-    const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
-    const seats = computeSeats(call, () => this.deps.countObjects(call));
-    const flow = {
-      schema: schema.metadata.name,
-      distinguisher: getDistinguisher(schema, call.user, call.info),
-    };
-    const queue = level.chooseQueue(`${flow.schema}\n${flow.distinguisher}`);
-    const done = await this.admit(call, level, queue, seats, flow);
-    const startedMs = this.deps.clock.monotonic();
-    try {
-      return await handler();
-    } finally {
-      done((this.deps.clock.monotonic() - startedMs) / 1000);
-      if (level.quiescing && level.idle) this.levels.delete(level.name);
-      this.dispatch();
-    }
-  }
-
-  /**
-   * Resolves when the request has its seats. The result must be called when the request finishes.
-   */
-  private admit(
-    call: Call,
-    level: PriorityLevel,
-    queue: Queue | undefined,
-    seats: number,
-    flow: Flow,
-  ): Done | Promise<Done> {
-    if (this.fits(level, seats)) return level.begin(seats, queue);
-    if (!queue) throw tooManyRequests(call, level, "concurrency-limit");
-    if (level.isFull(queue)) throw tooManyRequests(call, level, "queue-full");
-    return this.enqueue(call, level, queue, seats, flow);
-  }
-
-  /**
-   * Returns whether a request can start without queuing. A request may start at once only if no
-   * other request of its priority level is waiting.
-   */
-  private fits(level: PriorityLevel, seats: number): boolean {
-    return (
-      level.waitingCount === 0 && mayRun(level, seats, this.levels.values(), this.config.seats)
+    const series = getOrInsert(
+      this.series,
+      getSeriesKey(schema),
+      () => new FlowSeries(schema.metadata.name, level.name),
     );
+    const work = this.deps.estimator.estimate(call, level.maxSeats);
+    const seats = countSeats(work);
+    series.estimatedSeats.observe(seats);
+    return this.execute({ call, schema, level, series, work, seats }, handler);
   }
 
-  private enqueue(
-    call: Call,
-    level: PriorityLevel,
-    queue: Queue,
-    seats: number,
-    flow: Flow,
-  ): Promise<Done> {
+  private async execute(request: Request, handler: () => Promise<Reply>): Promise<Reply> {
+    const { clock, estimator } = this.deps;
+    const { call, level, series, work, seats } = request;
+    const isWatch = call.info.verb === "watch";
+
+    const arrivedMs = clock.monotonic();
+    const done = await this.admit(request);
+    const startedMs = clock.monotonic();
+    series.waitSeconds.dispatched.observe(done.hasWaited ? (startedMs - arrivedMs) / 1000 : 0);
+    series.dispatched++;
+    series.count("running", 1, seats);
+
+    const release = () => {
+      const nowMs = clock.monotonic();
+      done.free((nowMs - startedMs) / 1000);
+      level.demand.add(-seats, nowMs);
+      series.count("running", -1, seats);
+      if (level.quiescing && level.idle) this.levels.delete(level.name);
+      dispatch(level);
+    };
+    const finish = () => {
+      const seconds = (clock.monotonic() - startedMs) / 1000;
+      series.runSeconds[isWatch ? "watch" : "regular"].observe(seconds);
+      if (work.additionalMs > 0) {
+        clock.setTimeout(release, work.additionalMs);
+      } else {
+        release();
+      }
+    };
+
+    const reply = await runUntilSent(call, handler, finish);
+    if (isWatch) estimator.addWatch(call);
+    return reply;
+  }
+
+  /** Resolves when the request has its seats. They count as demand from now on. */
+  private admit(request: Request): Admission | Promise<Admission> {
+    const { call, schema, level, seats } = request;
+    const distinguisher = getDistinguisher(schema, call.user, call.info);
+    const queue = level.chooseQueue(`${schema.metadata.name}\n${distinguisher}`);
+    const isFree = level.waitingCount === 0 && level.hasRoomFor(seats);
+    if (!isFree && !queue) throw this.reject(request, "concurrency-limit");
+    if (!isFree && queue && level.isFull(queue)) throw this.reject(request, "queue-full");
+
+    level.demand.add(seats, this.deps.clock.monotonic());
+    if (isFree || !queue) return { free: level.begin(seats, queue), hasWaited: false };
+    return this.enqueue(request, queue, distinguisher);
+  }
+
+  private enqueue(request: Request, queue: Queue, distinguisher: string): Promise<Admission> {
+    const { clock } = this.deps;
+    const { call, schema, level, series, work, seats } = request;
     const { signal, stats } = call;
-    const queuedMs = this.deps.clock.monotonic();
+    const queuedMs = clock.monotonic();
 
     return new Promise((resolve, reject) => {
       const stopWaiting = () => {
         timer.cancel();
         signal.removeEventListener("abort", onAbort);
-        if (stats) stats.waitedMs += this.deps.clock.monotonic() - queuedMs;
+        series.count("waiting", -1, seats);
+        if (stats) stats.waitedMs += clock.monotonic() - queuedMs;
       };
 
       const rejectWaiting = (reason: Rejection) => {
         if (!level.leave(waiting)) return;
         stopWaiting();
-        reject(tooManyRequests(call, level, reason));
+        level.demand.add(-seats, clock.monotonic());
+        series.waitSeconds.rejected.observe((clock.monotonic() - queuedMs) / 1000);
+        reject(this.reject(request, reason));
+        // A narrower request may have waited behind this one.
+        dispatch(level);
       };
       const onAbort = () => rejectWaiting("cancelled");
-      const timer = this.deps.clock.setTimeout(
-        () => rejectWaiting("time-out"),
-        this.config.waitMaxMs,
-      );
-
-      const start = (done: Done) => {
-        stopWaiting();
-        resolve(done);
-      };
+      const timer = clock.setTimeout(() => rejectWaiting("time-out"), this.getMaxWaitMs(call));
 
       const waiting: Waiting = {
         seats,
+        work,
         queue,
-        start,
         call,
-        ...flow,
-        arrivedMs: this.deps.clock.now(),
+        schema: schema.metadata.name,
+        distinguisher,
+        arrivedMs: clock.now(),
+        start(free) {
+          stopWaiting();
+          resolve({ free, hasWaited: true });
+        },
       };
       level.wait(waiting);
-      if (signal.aborted) {
-        onAbort();
-      } else {
-        signal.addEventListener("abort", onAbort, { once: true });
-      }
+      series.count("waiting", 1, seats);
+      if (signal.aborted) return onAbort();
+      signal.addEventListener("abort", onAbort, { once: true });
+      // Its queue may be next, ahead of a wide request that doesn't fit.
+      dispatch(level);
     });
   }
 
-  /** Starts waiting requests while there are free seats. */
-  private dispatch(): void {
-    for (let level = this.nextLevel(); level; level = this.nextLevel()) {
-      const { next } = level;
-      if (!next) return;
-      level.leave(next);
-      next.start(level.begin(next.seats, next.queue));
+  private getMaxWaitMs({ query }: Call): number {
+    const requestedMs = parseDuration(query.get("timeout") ?? "") || Number.POSITIVE_INFINITY;
+    const timeoutMs = Math.min(requestedMs, this.config.requestTimeoutMs);
+    return Math.min(timeoutMs * WAIT_FRACTION, MAX_WAIT_MS);
+  }
+
+  /** Counts a rejection, and returns its error. */
+  private reject({ call, level, series }: Request, reason: Rejection): ApiError {
+    if (call.stats) call.stats.isThrottled = true;
+    level.reject(reason);
+    series.rejected.set(reason, (series.rejected.get(reason) ?? 0) + 1);
+    return apiError("TooManyRequests", "Too many requests, please try again later.", {
+      retryAfterSeconds: level.retryAfter.next(this.deps.clock.monotonic()),
+    });
+  }
+
+  /** Divides the seats among the levels, by their demand since the last time. */
+  private adjust(): void {
+    const levels = [...this.levels.values()];
+    for (const { demand } of levels) demand.endPeriod(this.deps.clock.monotonic());
+
+    const seats = divideSeats(levels.map(({ limits, demand }) => ({ ...limits, ...demand.stats })));
+    for (const [i, level] of levels.entries()) {
+      level.currentLimit = seats[i] ?? 0;
+      dispatch(level);
     }
-  }
-
-  private nextLevel(): PriorityLevel | undefined {
-    return byUtilization(this.levels.values()).find((level) => {
-      const { next } = level;
-      return (
-        next !== undefined && mayRun(level, next.seats, this.levels.values(), this.config.seats)
-      );
-    });
   }
 
   private classify({ user, info }: Call): FlowSchema {
@@ -236,7 +268,7 @@ export class FlowController {
     const version = `${flowSchemas.lastRevision}.${flowSchemas.size}.${priorityLevels.lastRevision}.${priorityLevels.size}`;
     if (version === this.resolved.version) return;
     const stored = <T>(cache: WatchCache, resource: string) =>
-      [...cache.readable(resourcePrefix(resource))].map((entry) => entry.object as T);
+      [...cache.scan(resourcePrefix(resource))].map((entry) => entry.object as T);
     const schemas = stored<FlowSchema>(flowSchemas, "flowschemas");
     const levels = stored<PriorityLevelConfiguration>(
       priorityLevels,
@@ -256,44 +288,21 @@ export class FlowController {
   ): void {
     const all = withMandatory(storedLevels, MANDATORY_LEVELS);
     const schemas = withMandatory(storedSchemas, MANDATORY_SCHEMAS);
-    const limited = all.filter(({ spec }) => spec.type === "Limited");
-    const shares = limited.reduce((sum, { spec }) => sum + getShares(spec), 0);
+    const shares = all.reduce((sum, { spec }) => sum + getShares(spec), 0);
 
     for (const level of this.levels.values()) level.quiescing = true;
-    for (const { metadata, spec } of limited) {
-      const limits = computeLimits(
-        spec,
-        Math.ceil((this.config.seats * getShares(spec)) / Math.max(1, shares)),
-      );
-      const known = this.levels.get(metadata.name);
-      if (known) {
-        known.configure(limits);
-      } else {
-        this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
-      }
+    for (const { metadata, spec } of all) {
+      const limits = computeLimits(spec, this.config.seats, Math.max(1, shares));
+      const create = () => new PriorityLevel(metadata.name, limits, this.deps.clock.monotonic());
+      getOrInsert(this.levels, metadata.name, create).configure(limits);
     }
-
+    // A level whose configuration was deleted keeps its seats until it has drained.
     for (const [name, level] of this.levels) {
-      // A level whose configuration was deleted drains its requests, but no longer has reserved
-      // seats.
-      if (level.quiescing) {
-        level.limits = {
-          ...level.limits,
-          nominal: 0,
-          lendable: 0,
-          borrowable: Number.POSITIVE_INFINITY,
-        };
-      }
       if (level.quiescing && level.idle) this.levels.delete(name);
     }
 
-    const exempt = new Set(
-      all.filter(({ spec }) => spec.type === "Exempt").map(({ metadata }) => metadata.name),
-    );
-    for (const name of this.exempt.keys()) if (!exempt.has(name)) this.exempt.delete(name);
-    for (const name of exempt) {
-      if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
-    }
+    const keys = new Set(schemas.map(getSeriesKey));
+    for (const key of this.series.keys()) if (!keys.has(key)) this.series.delete(key);
 
     const order = (a: FlowSchema, b: FlowSchema) =>
       a.spec.matchingPrecedence - b.spec.matchingPrecedence ||
@@ -309,22 +318,24 @@ export class FlowController {
       uids: new Map(all.map(({ metadata }) => [metadata.name, metadata.uid ?? ""])),
     };
 
-    this.dispatch();
+    this.adjust();
   }
 }
 
-interface Flow {
-  schema: string;
-  distinguisher: string;
+/** The seats of a request that may run. */
+interface Admission {
+  free: Done;
+  hasWaited: boolean;
 }
 
-async function runExempt(level: ExemptLevel, handler: () => Promise<Reply>): Promise<Reply> {
-  level.running++;
-  level.dispatched++;
-  try {
-    return await handler();
-  } finally {
-    level.running--;
+const getSeriesKey = ({ metadata, spec }: FlowSchema): string =>
+  `${metadata.name}/${spec.priorityLevelConfiguration.name}`;
+
+/** Starts waiting requests while the next one fits. */
+function dispatch(level: PriorityLevel): void {
+  for (let { next } = level; next && level.hasRoomFor(next.seats); { next } = level) {
+    level.leave(next);
+    next.start(level.begin(next.seats, next.queue));
   }
 }
 
@@ -341,20 +352,29 @@ function withMandatory<T extends { metadata: { name: string } }>(
   ];
 }
 
-const getShares = ({ limited }: PriorityLevelConfiguration["spec"]): number =>
-  limited?.nominalConcurrencyShares ?? 30;
+type LevelSpec = PriorityLevelConfiguration["spec"];
 
-function computeLimits(
-  { limited }: PriorityLevelConfiguration["spec"],
-  nominal: number,
-): LevelLimits {
+const getShares = ({ type, limited, exempt }: LevelSpec): number =>
+  type === "Exempt"
+    ? (exempt?.nominalConcurrencyShares ?? 0)
+    : (limited?.nominalConcurrencyShares ?? 30);
+
+/**
+ * Converts a level's shares and percentages to seats.
+ * @param seats those of the whole server
+ * @param shares the sum of the shares of all levels
+ */
+function computeLimits(spec: LevelSpec, seats: number, shares: number): LevelLimits {
+  const { type, limited, exempt } = spec;
+  const nominal = Math.ceil((seats * getShares(spec)) / shares);
+  const percentOfNominal = (percent: number) => Math.round((nominal * percent) / 100);
   const queuing = limited?.limitResponse?.queuing;
   const borrowing = limited?.borrowingLimitPercent;
   return {
+    isExempt: type === "Exempt",
     nominal,
-    lendable: Math.round((nominal * (limited?.lendablePercent ?? 0)) / 100),
-    borrowable:
-      borrowing === undefined ? Number.POSITIVE_INFINITY : Math.round((nominal * borrowing) / 100),
+    lower: nominal - percentOfNominal((limited ?? exempt)?.lendablePercent ?? 0),
+    upper: nominal + (borrowing === undefined ? seats : percentOfNominal(borrowing)),
     queuing:
       limited?.limitResponse?.type === "Queue"
         ? {
@@ -364,12 +384,4 @@ function computeLimits(
           }
         : undefined,
   };
-}
-
-function tooManyRequests({ stats }: Call, level: PriorityLevel, reason: Rejection) {
-  if (stats) stats.isThrottled = true;
-  level.reject(reason);
-  return apiError("TooManyRequests", "Too many requests, please try again later.", {
-    retryAfterSeconds: 1,
-  });
 }

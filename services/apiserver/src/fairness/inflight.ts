@@ -2,6 +2,7 @@ import { apiError } from "@flotilla/api";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { isLongRunning, isMutating } from "../request/request-info.ts";
+import { runUntilSent } from "./until-sent.ts";
 
 /**
  * Limits concurrent requests by --max-requests-inflight and --max-mutating-requests-inflight,
@@ -31,10 +32,6 @@ export class Inflight {
       });
     }
     this.running[kind]++;
-    try {
-      return await handler();
-    } finally {
-      this.running[kind]--;
-    }
+    return runUntilSent(call, handler, () => this.running[kind]--);
   }
 }

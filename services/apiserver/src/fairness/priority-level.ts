@@ -1,16 +1,13 @@
 import type { Call } from "../request/call.ts";
+import { RetryAfter } from "./retry-after.ts";
+import { Demand, type SeatBounds } from "./seats.ts";
 import { deal } from "./shuffle-shard.ts";
+import type { Work } from "./work-estimator.ts";
 
 /** Why a request was rejected. The values are the same as in upstream's metrics. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out" | "cancelled";
 
-export interface LevelLimits {
-  /** Seats that belong to this level. */
-  nominal: number;
-  /** How many of its own seats other levels may use while this level doesn't need them. */
-  lendable: number;
-  /** How many seats of other levels it may borrow. */
-  borrowable: number;
+export interface LevelLimits extends SeatBounds {
   /**
    * If this is undefined, the level has no queues, and a request that finds no free seat is
    * rejected immediately.
@@ -20,6 +17,7 @@ export interface LevelLimits {
 
 export interface Waiting {
   seats: number;
+  work: Work;
   queue: Queue;
   /** Reported by the debug endpoints, like the three fields below. */
   call: Pick<Call, "info" | "user">;
@@ -53,11 +51,13 @@ export interface Queue {
  * finishes.
  */
 const ESTIMATE_SECONDS = 0.003;
+/** One request takes at most this fraction of its level's nominal seats. */
+const MAX_SEATS_FRACTION = 0.15;
 
 /**
- * PriorityLevel owns the queues of one level and counts its seats. FlowController decides when a
- * request may run. Queues are served by start-time fair queuing: the next request comes from the
- * queue that has used the least.
+ * PriorityLevel owns the queues of one level and counts its seats. FlowController decides how many
+ * it has. Queues are served by start-time fair queuing: the next request comes from the queue that
+ * has used the least.
  * 1. A queue's requests start in the order of their arrival.
  * 2. `seatsRunning` counts the running requests of all queues, and those that never waited in a
  *    queue.
@@ -68,6 +68,10 @@ const ESTIMATE_SECONDS = 0.003;
 export class PriorityLevel {
   readonly name: string;
   limits: LevelLimits;
+  /** The seats that the level has until the next adjustment. */
+  currentLimit: number;
+  readonly demand: Demand;
+  readonly retryAfter = new RetryAfter();
   /** Whether the level's configuration was deleted. The level is removed once it has drained. */
   quiescing = false;
   seatsRunning = 0;
@@ -78,9 +82,26 @@ export class PriorityLevel {
   readonly queues = new Map<number, Queue>();
   private virtualTime = 0;
 
-  constructor(name: string, limits: LevelLimits) {
+  constructor(name: string, limits: LevelLimits, nowMs: number) {
     this.name = name;
     this.limits = limits;
+    this.currentLimit = limits.nominal;
+    this.demand = new Demand(nowMs);
+  }
+
+  /** Returns the most seats that one request may take, so that each queue of a hand can run one. */
+  get maxSeats(): number {
+    const { nominal, queuing } = this.limits;
+    if (!queuing) return Number.POSITIVE_INFINITY;
+    const perQueue = Math.floor(nominal / queuing.handSize);
+    return Math.max(1, Math.min(Math.ceil(nominal * MAX_SEATS_FRACTION), perQueue));
+  }
+
+  /** Returns whether seats are free. A request that needs more than there are runs alone. */
+  hasRoomFor(seats: number): boolean {
+    return (
+      this.limits.isExempt || this.running === 0 || this.seatsRunning + seats <= this.currentLimit
+    );
   }
 
   get idle(): boolean {

@@ -4,6 +4,7 @@ import type { ResourceRef } from "@flotilla/rpc/api";
 import type { StreamCall, UnaryCall } from "@flotilla/rpc/transport";
 import { getCertificateCredentials, parseBearerToken } from "../http/credentials.ts";
 import type { Call, Credentials } from "../request/call.ts";
+import { Delivery } from "../request/delivery.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 
 export interface CallDeps {
@@ -19,6 +20,8 @@ export interface RestEquivalent {
   contentType?: string;
 }
 
+/** The default of --request-timeout. */
+const MAX_DELIVERY_MS = 60_000;
 const NOTHING = Buffer.alloc(0);
 /**
  * The reason for abort(). All calls share it, since creating an exception for each finished call
@@ -38,6 +41,9 @@ export function createGrpcCall(
 ): { call: Call; ended: () => void } {
   const abort = new AbortController();
   const info = buildRequestInfo(verb, ref);
+  const delivery = verb === "list" ? new Delivery() : undefined;
+  // A reply can't be taken back, so one that isn't read only gives up its seats.
+  const timer = delivery && clock.setTimeout(() => delivery.finish(), MAX_DELIVERY_MS);
   const { headers, session } = grpc;
 
   const call: Call = {
@@ -56,6 +62,7 @@ export function createGrpcCall(
     traceparent: headers["traceparent"],
     body: () => Promise.resolve(body ?? NOTHING),
     signal: abort.signal,
+    delivery,
     user: { name: "", groups: [] },
     warnings: [],
     responseHeaders: {},
@@ -68,7 +75,12 @@ export function createGrpcCall(
     onAuthenticated: () => session.markAuthenticated?.(),
     sourceIps: [session.socket.remoteAddress ?? ""],
   };
-  return { call, ended: () => abort.abort(CALL_FINISHED) };
+  const ended = () => {
+    abort.abort(CALL_FINISHED);
+    timer?.cancel();
+    delivery?.finish();
+  };
+  return { call, ended };
 }
 
 /**

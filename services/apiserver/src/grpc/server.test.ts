@@ -26,7 +26,7 @@ const subject = { commonName: "jane", organizations: ["dev"] };
 const warnings: unknown[] = [];
 const log = {
   ...silentLogger,
-  warn: (_message: string, fields?: object) => void warnings.push(fields),
+  error: (_message: string, fields?: object) => void warnings.push(fields),
 };
 const deps = { clock: systemClock, random: systemRandom, log };
 

@@ -89,6 +89,7 @@ function createServerTls(
   { clock, log }: GrpcDeps,
 ): ServerTls {
   const { current } = certificates;
+  const logRejected = rejectionLog(clock, log);
   let renewed: CertificateTexts | undefined;
   certificates.onRenewed((texts) => {
     renewed = texts;
@@ -106,6 +107,6 @@ function createServerTls(
       renewed = undefined;
       return texts && { ...texts, ...policy };
     },
-    onRejected: rejectionLog(clock, log),
+    onRejected: (reason) => logRejected(`failed to verify its certificate: ${reason}`),
   };
 }

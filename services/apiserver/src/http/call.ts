@@ -2,6 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { type Clock, type ConnectionLimiter, type Random, uuid } from "@flotilla/base";
 import type { Call, Credentials, User } from "../request/call.ts";
+import { Delivery } from "../request/delivery.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { readBody } from "./body.ts";
 import { getCertificateCredentials, readCredentials } from "./credentials.ts";
@@ -106,6 +107,10 @@ class HttpCall implements Call {
     return this.disconnection.signal;
   }
 
+  get delivery(): Delivery {
+    return this.disconnection.delivery;
+  }
+
   get sourceIps(): string[] {
     const forwarded = String(this.request.headers["x-forwarded-for"] ?? "");
     const hops = forwarded.split(",").map((hop) => hop.trim());
@@ -118,12 +123,14 @@ class HttpCall implements Call {
  * don't need it.
  */
 export class Disconnection {
+  readonly delivery = new Delivery();
   private disconnected = false;
   private controller: AbortController | undefined;
 
   signalDisconnect(): void {
     this.disconnected = true;
     this.controller?.abort(DISCONNECTED);
+    this.delivery.finish();
   }
 
   get signal(): AbortSignal {

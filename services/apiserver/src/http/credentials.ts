@@ -19,7 +19,7 @@ export type CertificateCredentials = Pick<Credentials, "certificate" | "badCerti
   /**
    * The front proxy to which the certificate belongs, if any. It may send requests for other users.
    */
-  proxy?: { commonName: string; config: RequestHeaderConfig };
+  proxy?: { commonName: string; notAfterMs?: number | undefined; config: RequestHeaderConfig };
 };
 
 const KEY = Symbol("credentials");
@@ -50,11 +50,11 @@ export function identify(
   const isSignedBy = (bundle: string | undefined) =>
     bundle !== undefined && isIssuedBy(chain, parseCertificates(bundle));
   const peer = readCertificate(socket);
-  const { commonName } = peer.certificate ?? {};
+  const { commonName, notAfterMs } = peer.certificate ?? {};
   (socket as Holder)[KEY] = {
     ...(isSignedBy(clientCa) ? peer : { badCertificate: true }),
     ...(commonName !== undefined && isSignedBy(config.clientCa)
-      ? { proxy: { commonName, config } }
+      ? { proxy: { commonName, notAfterMs, config } }
       : {}),
   };
 }
@@ -104,7 +104,9 @@ export function readCredentials(
     ...certificate,
     ...protocolToken(headers),
     ...parseBearerToken(headers.authorization),
-    ...(proxy && user ? { frontProxy: { commonName: proxy.commonName, user } } : {}),
+    ...(proxy && user
+      ? { frontProxy: { commonName: proxy.commonName, notAfterMs: proxy.notAfterMs, user } }
+      : {}),
     ...(impersonate ? { impersonate } : {}),
   };
 }

@@ -8,6 +8,7 @@ import {
   type Logger,
   parseDuration,
   type Random,
+  type Timer,
 } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import { PlainTextError } from "../request/errors.ts";
@@ -16,8 +17,15 @@ import type { Reply, StreamResponse } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
 import { createHttpCall, Disconnection } from "./call.ts";
 import type { RequestMetrics } from "./metrics.ts";
-import { hasProtobuf, render, renderStatus } from "./render.ts";
-import { send, statusHeaders, toStatus, warningHeaders } from "./respond.ts";
+import { hasProtobuf, isStreamed, listChunks, render, renderStatus } from "./render.ts";
+import {
+  isIndented,
+  send,
+  sendChunks,
+  statusHeaders,
+  toStatus,
+  warningHeaders,
+} from "./respond.ts";
 import { writeWatch } from "./watch-writer.ts";
 import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
@@ -79,9 +87,12 @@ export class HttpHandler {
     this.latest[request.httpVersionMajor] = response;
 
     const disconnection = new Disconnection();
+    // The timeout also covers the sending of the response, which a client may never read.
+    let timer: Timer | undefined;
     this.running++;
     response.once("close", () => {
       this.running--;
+      timer?.cancel();
       disconnection.signalDisconnect();
     });
     response.on("error", () => {});
@@ -97,7 +108,7 @@ export class HttpHandler {
       requestedMs !== undefined && requestedMs > 0
         ? Math.min(requestedMs, this.config.requestTimeoutMs)
         : this.config.requestTimeoutMs;
-    const timer = isLongRunning(call)
+    timer = isLongRunning(call)
       ? undefined
       : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
 
@@ -121,8 +132,6 @@ export class HttpHandler {
           ...statusHeaders(status),
         });
       }
-    } finally {
-      timer?.cancel();
     }
   }
 
@@ -162,6 +171,10 @@ export class HttpHandler {
           nowMs: call.nowMs,
         };
 
+        if (reply.type === "list" && isStreamed(reply, format) && !isIndented(request)) {
+          return sendChunks(request, response, listChunks(reply), buildResponseHeaders(call));
+        }
+
         const { contentType, body } = render(reply, options);
         return send(
           request,
@@ -187,6 +200,7 @@ export class HttpHandler {
       includeObject: call.query.get("includeObject"),
       now: () => clock.now(),
       headers: buildResponseHeaders(call),
+      onInitialized: () => call.delivery?.finish(),
     };
     return writeWatch(response, reply.definition, reply.source, options);
   }
@@ -220,6 +234,7 @@ export class HttpHandler {
         throw apiError("BadRequest", "this path does not take an upgrade");
       }
     } catch (error) {
+      disconnection.delivery.finish();
       const status = toStatus(error, this.deps.log);
       const body = jsonText(status);
       socket.end(
@@ -234,7 +249,11 @@ export class HttpHandler {
     call: Call,
     disconnection: Disconnection,
   ): void {
-    if (response.headersSent) return;
+    if (response.headersSent) {
+      // Over HTTP/2, a reset without an error would wait for the unsent data.
+      response.destroy(new Error("the response wasn't sent within the timeout"));
+      return;
+    }
     const { status } = apiError(
       "Timeout",
       "Timeout: request did not complete within the allotted timeout",

@@ -1,8 +1,9 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import type { Family, Labels, Sample } from "@flotilla/base/prometheus.ts";
-import { Histogram, type Metric, Registry } from "prom-client";
+import type { Labels } from "@flotilla/base/prometheus.ts";
+import { Histogram, Registry } from "prom-client";
 import type { Call } from "../request/call.ts";
+import { expose } from "../request/expose.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import { isMutating } from "../request/request-info.ts";
 import { RequestSeries } from "./request-series.ts";
@@ -91,13 +92,15 @@ export class RequestMetrics {
     this.clock = clock;
     this.isServed = isServed;
 
-    this.expose(
+    expose(
+      this.registry,
       "apiserver_request_total",
       "counter",
       "Counter of apiserver requests broken out for each verb, resource and HTTP response code.",
       () => this.all((one) => one.totals()),
     );
-    this.expose(
+    expose(
+      this.registry,
       DURATION,
       "histogram",
       "Response latency distribution in seconds, watches left out.",
@@ -106,7 +109,8 @@ export class RequestMetrics {
           duration.isEmpty ? [] : duration.samples(DURATION, labels),
         ),
     );
-    this.expose(
+    expose(
+      this.registry,
       SLI_DURATION,
       "histogram",
       "Response latency in seconds, without the time in webhooks and fairness queues.",
@@ -115,14 +119,16 @@ export class RequestMetrics {
           sliDuration.isEmpty ? [] : sliDuration.samples(SLI_DURATION, labelsWithoutDryRun),
         ),
     );
-    this.expose(
+    expose(
+      this.registry,
       "apiserver_request_terminations_total",
       "counter",
       "Requests that the server has ended to protect itself.",
       () => this.all((one) => one.terminations()),
     );
 
-    this.expose(
+    expose(
+      this.registry,
       "apiserver_longrunning_requests",
       "gauge",
       "Watches and streams that are open.",
@@ -131,7 +137,8 @@ export class RequestMetrics {
         return this.all((one) => one.open());
       },
     );
-    this.expose(
+    expose(
+      this.registry,
       "apiserver_current_inflight_requests",
       "gauge",
       "Requests being served, by kind.",
@@ -229,23 +236,6 @@ export class RequestMetrics {
 
   private all<T>(of: (series: RequestSeries) => T[]): T[] {
     return [...this.byLabels.values()].flatMap(of);
-  }
-
-  /**
-   * Adds a metric to prom-client's registry. Its values are computed from this class's own counters
-   * when the metrics are read.
-   */
-  private expose(name: string, type: Family["type"], help: string, values: () => Sample[]): void {
-    const metric = {
-      name,
-      help,
-      type,
-      aggregator: "sum",
-      get: () => Promise.resolve({ name, help, type, aggregator: "sum", values: values() }),
-      reset() {},
-    };
-    // The registry uses no other members of a Metric.
-    this.registry.registerMetric(metric as unknown as Metric);
   }
 }
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { builtinDefinitions, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import type { Format } from "../request/negotiate.ts";
 import { Entry } from "../storage/entry.ts";
-import { render } from "./render.ts";
+import { listChunks, render } from "./render.ts";
 
 const JSON_FORMAT: Format = { media: "json", as: "object", version: "v1" };
 const configMaps = builtinDefinitions().find("", "v1", "configmaps")!;
@@ -37,6 +37,24 @@ test("the items of a list don't name their kind, as in upstream", () => {
     `${LIST}[{"metadata":{"name":"a"},"data":{"k":"v"}},{"metadata":{"name":"b"}}]}`,
   );
   assert.doesNotMatch(listed(configMaps, [a, b], { media: "yaml" }), /kind: ConfigMap\n/);
+});
+
+test("a list is the same in chunks of any size", () => {
+  const entries = [a, b, a];
+  const list = {
+    type: "list",
+    definition: configMaps,
+    entries,
+    metadata: { resourceVersion: "7" },
+  } as const;
+  for (const [chunkBytes, count] of [
+    [1, 3],
+    [a.json.length + 1, 2],
+  ]) {
+    const chunks = [...listChunks(list, chunkBytes)];
+    assert.equal(chunks.length, count);
+    assert.equal(Buffer.concat(chunks).toString().trimEnd(), listed(configMaps, entries));
+  }
 });
 
 test("custom resources and partial objects do name it", () => {

@@ -13,7 +13,7 @@ import {
 } from "@flotilla/api";
 import { assert } from "@flotilla/base";
 import type { Format } from "../request/negotiate.ts";
-import type { ListMetadata, Reply, StoredObject } from "../request/reply.ts";
+import type { ListMetadata, Reply } from "../request/reply.ts";
 import { yamlText } from "./yaml.ts";
 
 export interface Rendered {
@@ -32,6 +32,10 @@ const BRACE = 0x7b;
 /** Go's JSON encoder writes a line break after every value, and so does this server. */
 const NEWLINE = Buffer.from("\n");
 const LIST_END = Buffer.from("]}\n");
+const NOTHING = Buffer.alloc(0);
+const CHUNK_BYTES = 256 * 1024;
+
+type ListReply = Extract<Reply, { type: "list" }>;
 
 /** Formats an object or a list as JSON, YAML or protobuf, whichever was negotiated. */
 export function render(
@@ -95,7 +99,10 @@ function renderJson(
   options: RenderOptions,
 ): Buffer {
   if (options.format.as === "object" || !reply.definition) {
-    if (reply.type === "list") return listJson(reply.definition, reply.entries, reply.metadata);
+    if (reply.type === "list") {
+      const [body] = listChunks(reply, Number.POSITIVE_INFINITY);
+      return body!;
+    }
     if (reply.entry) return Buffer.concat([reply.entry.json, NEWLINE]);
     return Buffer.from(`${jsonText(reply.object)}\n`);
   }
@@ -169,11 +176,20 @@ export function buildTable(
 export const getApiVersion = (def: ResourceDefinition): string =>
   def.group === "" ? def.version : `${def.group}/${def.version}`;
 
-function listJson(
-  def: ResourceDefinition,
-  entries: readonly StoredObject[],
-  metadata: ListMetadata,
-): Buffer {
+/** Returns whether a list is too large for one chunk, and has a format that `listChunks` writes. */
+export const isStreamed = ({ entries }: ListReply, { media, as }: Format): boolean =>
+  media === "json" &&
+  as === "object" &&
+  entries.reduce((sum, { json }) => sum + json.length, 0) > CHUNK_BYTES;
+
+/**
+ * Formats a list as JSON, one chunk at a time (KEP-5116). A chunk ends with the item that fills it.
+ * Anything that can fail happens before this function returns.
+ */
+export function listChunks(
+  { definition: def, entries, metadata }: ListReply,
+  chunkBytes = CHUNK_BYTES,
+): Iterable<Buffer> {
   // Lists of custom resources always have this field, as upstream's.
   const listMeta = def.custom ? { continue: "", ...metadata } : metadata;
 
@@ -197,21 +213,31 @@ function listJson(
     ]);
   });
 
-  // Each item is copied once, directly to its final offset. It gets a new opening brace, and all
-  // but the first get a comma.
-  const size = texts.reduce(
-    (sum, text) => sum + text.length - opening.length + 2,
-    start.length + LIST_END.length,
-  );
-  const body = Buffer.allocUnsafe(size);
-  let at = start.copy(body);
+  function* generate(): Generator<Buffer> {
+    let from = 0;
+    do {
+      let to = from;
+      let bytes = 0;
+      while (to < texts.length && bytes < chunkBytes) bytes += texts[to++]!.length;
+      const [before, after] = [
+        from === 0 ? start : NOTHING,
+        to === texts.length ? LIST_END : NOTHING,
+      ];
 
-  for (const text of texts) {
-    if (at > start.length) body[at++] = COMMA;
-    body[at++] = BRACE;
-    at += text.copy(body, at, opening.length);
+      // Each item is copied once, directly to its final offset. It gets a new opening brace, and all
+      // but the first get a comma.
+      const itemBytes = bytes + (to - from) * (2 - opening.length);
+      const chunk = Buffer.allocUnsafe(before.length + itemBytes + after.length);
+      let at = before.copy(chunk);
+      for (; from < to; from++) {
+        if (from > 0) chunk[at++] = COMMA;
+        chunk[at++] = BRACE;
+        at += texts[from]!.copy(chunk, at, opening.length);
+      }
+      yield chunk.subarray(0, at + after.copy(chunk, at));
+    } while (from < texts.length);
   }
-  return body.subarray(0, at + LIST_END.copy(body, at));
+  return generate();
 }
 
 function startsWith(bytes: Buffer, start: Buffer): boolean {

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Writable } from "node:stream";
 import { promisify } from "node:util";
-import { constants, gzip } from "node:zlib";
+import { constants, createGzip, gzip } from "node:zlib";
 import { ApiError, apiError, errorWithoutReason, indentJson, type Status } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import { Code } from "@flotilla/rpc";
@@ -13,6 +14,12 @@ const gzipAsync = promisify(gzip);
  */
 const MIN_GZIP_BYTES = 128 * 1024;
 
+const GZIP_OPTIONS = { level: constants.Z_BEST_SPEED };
+const GZIP_HEADERS = { "Content-Encoding": "gzip", Vary: "Accept-Encoding" };
+
+const acceptsGzip = ({ headers }: IncomingMessage): boolean =>
+  /\bgzip\b/.test(String(headers["accept-encoding"] ?? ""));
+
 /** User agents that get pretty-printed JSON by default. */
 const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
 
@@ -20,11 +27,11 @@ const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
  * Returns whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI
  * documents never are.
  */
-function isIndented(
-  { url = "", headers }: Pick<IncomingMessage, "url" | "headers">,
-  contentType: string,
-): boolean {
-  if (!contentType.startsWith("application/json") || url.startsWith("/openapi/")) return false;
+export function isIndented({
+  url = "",
+  headers,
+}: Pick<IncomingMessage, "url" | "headers">): boolean {
+  if (url.startsWith("/openapi/")) return false;
   const pretty = url.includes("pretty") && new URLSearchParams(url.split("?")[1]).get("pretty");
   return pretty
     ? /^(1|t|true)$/i.test(pretty)
@@ -40,25 +47,60 @@ export async function send(
   body: Buffer | string,
   headers: Record<string, string | string[]> = {},
 ): Promise<void> {
-  const text = isIndented(request, contentType) ? indentJson(String(body)) : body;
+  const isJson = contentType.startsWith("application/json");
+  const text = isJson && isIndented(request) ? indentJson(String(body)) : body;
   let bytes = typeof text === "string" ? Buffer.from(text) : text;
   const all: Record<string, string | number | string[]> = {
     "Content-Type": contentType,
     "Cache-Control": "no-cache, private",
     ...headers,
   };
-  if (
-    bytes.length >= MIN_GZIP_BYTES &&
-    /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""))
-  ) {
-    bytes = await gzipAsync(bytes, { level: constants.Z_BEST_SPEED });
-    all["Content-Encoding"] = "gzip";
-    all["Vary"] = "Accept-Encoding";
+  if (bytes.length >= MIN_GZIP_BYTES && acceptsGzip(request)) {
+    bytes = await gzipAsync(bytes, GZIP_OPTIONS);
+    Object.assign(all, GZIP_HEADERS);
   }
   if (response.destroyed || response.headersSent) return;
   all["Content-Length"] = bytes.length;
   response.writeHead(code, all);
   response.end(request.method === "HEAD" ? undefined : bytes);
+}
+
+/**
+ * Sends a large JSON response as fast as the client reads it, so that only a few of its chunks are
+ * in memory. Resolves when it has been sent, or the client is gone.
+ */
+export async function sendChunks(
+  request: IncomingMessage,
+  response: ServerResponse,
+  chunks: Iterable<Buffer>,
+  headers: Record<string, string | string[]>,
+): Promise<void> {
+  if (response.destroyed || response.headersSent) return;
+  const isCompressed = acceptsGzip(request);
+  response.writeHead(200, {
+    "Content-Type": "application/json",
+    "Cache-Control": "no-cache, private",
+    ...headers,
+    ...(isCompressed && GZIP_HEADERS),
+  });
+
+  const compressor = isCompressed ? createGzip(GZIP_OPTIONS) : undefined;
+  compressor?.pipe(response);
+  const sink: Writable = compressor ?? response;
+  const closed = new Promise<"closed">((resolve) =>
+    response.once("close", () => resolve("closed")),
+  );
+  const drained = () => new Promise<void>((resolve) => sink.once("drain", resolve));
+
+  for (const chunk of chunks) {
+    if (!sink.write(chunk) && (await Promise.race([drained(), closed])) === "closed") {
+      compressor?.destroy();
+      return;
+    }
+  }
+  sink.end();
+  await closed;
+  compressor?.destroy();
 }
 
 /**

@@ -42,6 +42,7 @@ export interface HttpServer {
 
 /** Limit for the request line and headers together, as in Go's net/http. */
 const MAX_HEADER_BYTES = 1024 * 1024;
+const MAX_SESSION_MB = 1024;
 const DRAIN_POLL_MS = 20;
 
 /** Serves the Kubernetes API by HTTP/1.1 and HTTP/2 over TLS. */
@@ -60,6 +61,9 @@ export async function startHttp(
       : {}),
     // The URL of an exec request contains the whole command line, so it may be long.
     maxHeaderSize: MAX_HEADER_BYTES,
+    // Beyond this, Node.js refuses new streams with ENHANCE_YOUR_CALM. Unsent responses count, but
+    // those are bounded by the seats that they keep.
+    maxSessionMemory: MAX_SESSION_MB,
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: MAX_HEADER_BYTES },
   } as SecureServerOptions);
 
@@ -81,7 +85,7 @@ export async function startHttp(
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
     if (!socket.authorized && getCertificateCredentials(socket).badCertificate) {
-      logRejected(String(socket.authorizationError));
+      logRejected(`failed to verify its certificate: ${socket.authorizationError}`);
     }
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));

@@ -36,6 +36,8 @@ export interface WatchWriterOptions {
   includeObject: string | null;
   now: () => number;
   headers?: Record<string, string | string[]>;
+  /** Called when the client has read the initial events, or all but a buffer's worth. */
+  onInitialized?: () => void;
 }
 
 /**
@@ -63,6 +65,11 @@ export function writeWatch(
   return new Promise((resolve) => {
     const sink = new ResponseSink(response, def, options);
     const stop = source.start(sink);
+    if (sink.isBlocked) {
+      response.once("drain", () => options.onInitialized?.());
+    } else {
+      options.onInitialized?.();
+    }
 
     response.on("error", () => {});
     response.on("close", () => {
@@ -73,6 +80,8 @@ export function writeWatch(
 }
 
 class ResponseSink implements WatchSink {
+  /** Whether the last write has filled the response's buffer. */
+  isBlocked = false;
   private parts: Buffer[] = [];
   private headersSent = false;
   private readonly response: StreamResponse;
@@ -125,7 +134,7 @@ class ResponseSink implements WatchSink {
     if (this.parts.length === 0 || this.response.destroyed) return;
     const batch = joined(this.parts);
     this.parts = [];
-    this.response.write(batch);
+    this.isBlocked = !this.response.write(batch);
   }
 
   end(): void {

@@ -9,6 +9,7 @@ import { hasEtcdctl } from "./etcd.ts";
 import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
 
+const PLAIN = "/api/v1/namespaces/default/configmaps/plain";
 const SECRETS = "/api/v1/namespaces/default/secrets";
 const key = (fill: number) => Buffer.alloc(32, fill).toString("base64");
 const config = (keys: [string, number][]) =>
@@ -100,23 +101,24 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "needs etcd" }, () => {
     assert.match(stored("secrets", "old"), /^k8s:enc:aesgcm:v1:key2:/);
   });
 
-  test("if the key of a secret is missing, reading the secret is an error, and other kinds still work", async () => {
+  test("if the key of a secret is missing, secrets can't be listed and the server isn't ready", async () => {
     configure(["key3", 3]);
-    await harness.restart(0);
-    const { status, body } = await rest.call("GET", `${SECRETS}/old`);
-    assert.equal(status, 500);
-    assert.match(
-      body.message,
-      /unable to transform key "\S+\/secrets\/default\/old": no matching prefix found/,
+    await harness.kill(0, "SIGKILL");
+    harness.startReplica(0);
+    const get = (path: string) => rest.call("GET", path);
+    await eventually("the server to respond", async () => (await get(PLAIN)).status === 200);
+
+    const { status, body } = await get(`${SECRETS}/old`);
+    assert.deepEqual(
+      [status, body.message],
+      [500, "Internal error occurred: no matching prefix found"],
     );
-    assert.equal((await rest.call("GET", SECRETS)).status, 500);
-    assert.equal(
-      (await rest.call("GET", "/api/v1/namespaces/default/configmaps/plain")).status,
-      200,
-    );
+    assert.match((await get(`${SECRETS}?limit=500`)).body.message, /unable to transform key "/);
+    assert.equal((await get(SECRETS)).status, 429);
+    assert.equal((await get("/readyz/informer-sync")).status, 500);
     assert.match(
       readFileSync(join(harness.dir, "apiserver-0.log"), "utf8"),
-      /a stored value cannot be read/,
+      /cacher \(secrets\): unexpected ListAndWatch error/,
     );
   });
 });

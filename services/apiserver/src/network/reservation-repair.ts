@@ -113,7 +113,7 @@ class KindRepair {
   start(signal: AbortSignal): void {
     const { store } = this.deps;
     const { resource, prefix, listAllocations, findOwner } = this.kind;
-    for (const { name } of store.cache(resource).readable(prefix)) {
+    for (const { name } of store.cache(resource).scan(prefix)) {
       this.orphans.queue.addAfter(name, GRACE_MS);
     }
     const unsubscribe = [

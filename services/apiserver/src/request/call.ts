@@ -1,3 +1,4 @@
+import type { Delivery } from "./delivery.ts";
 import type { RequestInfo } from "./request-info.ts";
 
 /** The user who sends a request (UserInfo of authentication.k8s.io). */
@@ -30,7 +31,7 @@ export interface Credentials {
    * Set if the request came through a front proxy. It contains the name
    * in the proxy's certificate, and the user whose request it forwards.
    */
-  frontProxy?: { commonName: string; user: User };
+  frontProxy?: { commonName: string; notAfterMs?: number | undefined; user: User };
   /** Whether the client sent a certificate that no trusted CA has signed. */
   badCertificate?: boolean;
   impersonate?: { user: string; uid?: string; groups: string[]; extra: Record<string, string[]> };
@@ -69,6 +70,8 @@ export interface Call {
   body(): Promise<Uint8Array>;
   /** Aborts if the client disconnects or the request times out. */
   readonly signal: AbortSignal;
+  /** Undefined if the response takes no time to send. */
+  readonly delivery?: Delivery | undefined;
   /**
    * Notifies the listener that the caller is not anonymous, so that its connection counts as
    * authenticated.

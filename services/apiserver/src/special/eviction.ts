@@ -3,8 +3,6 @@ import {
   apiError,
   type DeleteOptionsBody,
   errorWithoutReason,
-  FieldErrors,
-  invalidError,
   isConflict,
   type KubeObject,
   matchesLabelSelector,
@@ -20,7 +18,6 @@ import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import { checkDeleteOptions, deleteObject } from "../registry/writes/delete.ts";
-import { IGNORE_READ_ERROR } from "../registry/writes/delete-unreadable.ts";
 import type { Call } from "../request/call.ts";
 import { conflict, MODIFIED } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
@@ -56,7 +53,7 @@ export async function evictPod(
     throw apiError("BadRequest", "name in URL does not match name in Eviction object");
   }
 
-  const dryRun = write.dryRun || (readDeleteOptions(eviction, name).dryRun ?? []).length > 0;
+  const dryRun = write.dryRun || (readDeleteOptions(eviction).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(ctx, pods, namespace, name);
   removeSystemFields(eviction.metadata);
@@ -68,7 +65,7 @@ export async function evictPod(
     call,
     { definition: pods, kind: EVICTION, dryRun },
     eviction,
-    () => readDeleteOptions(eviction, name),
+    () => readDeleteOptions(eviction),
   );
 
   const admitted = { ...ctx, admission: NO_ADMISSION };
@@ -110,17 +107,8 @@ export async function evictPod(
  * Returns an eviction's DeleteOptions.
  * @throws ApiError Invalid
  */
-function readDeleteOptions(eviction: KubeObject, name: string): DeleteOptionsBody {
+function readDeleteOptions(eviction: KubeObject): DeleteOptionsBody {
   const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
-  if (options[IGNORE_READ_ERROR]) {
-    const errors = new FieldErrors();
-    errors.invalid(
-      `deleteOptions.${IGNORE_READ_ERROR}`,
-      true,
-      "can not be set for pod eviction, try after removing the option",
-    );
-    throw invalidError(EVICTION.group, EVICTION.kind, name, errors);
-  }
   checkDeleteOptions(options);
   return options;
 }

@@ -39,6 +39,7 @@ import type {
   ValidatingWebhookConfiguration,
   VolumeAttachment,
 } from "@flotilla/api";
+import { apiError } from "@flotilla/api";
 import type { EventSource } from "@flotilla/controller";
 import { resourcePrefix } from "./keys.ts";
 import type { WatchCache } from "./watch-cache.ts";
@@ -91,9 +92,8 @@ interface Kinds {
 }
 
 /**
- * Kinds that restrict what users may do. If one of their objects can't be read, requests fail,
- * since they would otherwise pass unchecked. For all other kinds, the server continues without the
- * object. For example, a role that can't be read grants nothing.
+ * Kinds that restrict what users may do. If they have never been listed, requests fail, since they
+ * would otherwise pass unchecked.
  */
 const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
   "limitranges",
@@ -105,6 +105,30 @@ const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
   "validatingadmissionpolicybindings",
   "validatingwebhookconfigurations",
 ]);
+
+/** The kinds for which upstream's server has an informer, and isn't ready until that has synced. */
+export const INFORMED: readonly (keyof Kinds)[] = [
+  ...RESTRICTING,
+  "clusterrolebindings",
+  "clusterroles",
+  "endpointslices",
+  "flowschemas",
+  "ingressclasses",
+  "namespaces",
+  "nodes",
+  "persistentvolumes",
+  "pods",
+  "priorityclasses",
+  "prioritylevelconfigurations",
+  "rolebindings",
+  "roles",
+  "runtimeclasses",
+  "secrets",
+  "serviceaccounts",
+  "services",
+  "storageclasses",
+  "volumeattachments",
+];
 
 /** The subset of EtcdStore for reading cached objects and syncing the cache. */
 export interface CacheReader {
@@ -123,10 +147,12 @@ export function cachedObjects<K extends keyof Kinds>(
   namespace = "",
 ): Stored<Kinds[K]>[] {
   const cache = store.cache(resource);
+  if (!cache.isSynced && RESTRICTING.has(resource)) {
+    throw apiError("Forbidden", "not yet ready to handle request");
+  }
   // In most clusters, most of these kinds have no objects.
   if (cache.size === 0) return [];
-  const prefix = resourcePrefix(resource, namespace);
-  const entries = RESTRICTING.has(resource) ? cache.scan(prefix) : cache.readable(prefix);
+  const entries = cache.scan(resourcePrefix(resource, namespace));
   return Array.from(entries, ({ object }) => object as Stored<Kinds[K]>);
 }
 

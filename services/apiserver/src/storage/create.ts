@@ -26,7 +26,7 @@ export interface Storage {
  * @param deps `dial` opens connections to etcd. By default it uses real sockets
  */
 export function createStorage(
-  deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
+  deps: BaseDeps & { dial?: Dial },
   { etcd, compactionMs, encryption }: StorageConfig,
 ): Storage {
   const { clock, log, random, dial, tracer } = deps;
@@ -35,7 +35,6 @@ export function createStorage(
   const store = new EtcdStore(clock, log, client, {
     transformer: encrypted?.transformer,
     maxHistory: etcd.maxHistory,
-    onRestored: deps.onEtcdRestored,
   });
   const compactor = new Compactor(client, clock, log, compactionMs);
   return {

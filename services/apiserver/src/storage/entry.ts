@@ -1,9 +1,8 @@
-import { apiError, jsonText, type KubeObject, type Stored } from "@flotilla/api";
+import { errorWithoutReason, jsonText, type KubeObject, type Stored } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
 const METADATA = Buffer.from('"metadata":{');
 const MAX_HEAD_BYTES = 256;
-const [OPEN_BRACE, CLOSE_BRACE] = Buffer.from("{}");
 
 /**
  * One version of a stored object. The cache, requests and watches share it, so it must never be
@@ -35,13 +34,8 @@ export class Entry {
     this.parsed = parsed;
   }
 
-  /**
-   * Returns the parsed object.
-   * @throws ApiError InternalError if the stored value isn't JSON, for example after a change with
-   *   etcdctl
-   */
   get object(): Stored {
-    this.parsed ??= parse(this.key, this.json);
+    this.parsed ??= parse(this.json);
     return this.parsed as Stored;
   }
 
@@ -80,22 +74,27 @@ export function encodeForStorage(object: KubeObject): Buffer {
 }
 
 /**
- * Creates an entry from a value in etcd.
- * @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface
- *   when the object is first parsed
+ * Creates an entry from a value in etcd. The value is only parsed if it has an unusual form.
+ * @throws ApiError if that fails
  */
 export function entryOfStored(key: string, value: Buffer, revision: number, lease = "0"): Entry {
-  if (value[0] !== OPEN_BRACE || value[value.length - 1] !== CLOSE_BRACE) parse(key, value);
   return new Entry(key, revision, withResourceVersion(value, revision), lease);
 }
 
-function parse(key: string, json: Buffer): KubeObject {
+/**
+ * Checks a value that someone else has written. The object isn't kept, since most are never needed.
+ * @throws ApiError if the value isn't JSON, for example after a change with etcdctl
+ */
+export const checkDecodable = ({ json }: Entry): void => void parse(json);
+
+function parse(json: Buffer): Stored {
   try {
-    return readJson<KubeObject>(json.toString());
+    const object = readJson<Stored | null>(json.toString());
+    if (typeof object?.metadata !== "object") throw new Error("the value isn't an API object");
+    return object;
   } catch (error) {
-    throw apiError(
-      "InternalError",
-      `Internal error occurred: unable to decode key ${JSON.stringify(key)}: ${(error as Error).message}`,
+    throw errorWithoutReason(
+      `couldn't get version/kind; json parse error: ${(error as Error).message}`,
     );
   }
 }
@@ -148,7 +147,7 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
  * wrote it with a different field order.
  */
 function reencode(value: Buffer, revision: number): Buffer {
-  const object = readJson<Stored>(value.toString());
+  const object = parse(value);
   return Buffer.from(
     jsonText({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }),
   );

@@ -1,9 +1,9 @@
-import { type ApiError, apiError, isApiError } from "@flotilla/api";
+import { apiError, isApiError } from "@flotilla/api";
 import { type Clock, type Logger, Mutex, raceTimeout, Throttle } from "@flotilla/base";
 import { RangeRequest } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import type { Transformer } from "./encryption/transformer.ts";
-import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
+import { checkDecodable, type Entry, entryOfStored, isSameObject } from "./entry.ts";
 import type { EtcdClient } from "./etcd/client.ts";
 import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
@@ -18,17 +18,18 @@ import {
 } from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
+import { Stalls, type Values } from "./stalls.ts";
 import { WatchCache } from "./watch-cache.ts";
 
 /**
  * How long a read waits for the cache to catch up. After that the client gets a retryable error.
  */
 const MAX_CACHE_SYNC_MS = 5_000;
-/**
- * The feed probes etcd every two seconds. After this long without success, the server reports that
- * it isn't ready.
- */
-const MAX_SILENCE_MS = 15_000;
+/** How long it waits for a revision that the client has named. Upstream: blockTimeout. */
+export const MAX_REVISION_WAIT_MS = 3_000;
+/** Retry-After grows exponentially at this rate per second while a cache isn't ready. */
+const RETRY_GROWTH = 0.06;
+const MAX_RETRY_SECONDS = 30;
 /** Upstream's shutdown ends at least this many watches per second. */
 const MIN_WATCH_TERMINATION_RATE = 200;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
@@ -53,16 +54,11 @@ interface EtcdStoreOptions {
   transformer?: Transformer | undefined;
   /** How many changes each watch cache keeps for reconnecting clients. */
   maxHistory?: number | undefined;
-  /**
-   * Called if etcd was restored from a snapshot. The caches are useless then, and the server must
-   * restart.
-   */
-  onRestored?: ((reason: string) => void) | undefined;
 }
 
 /**
- * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one
- * watch cache per resource (see keys.ts), and writes use compare-and-swap.
+ * The storage layer for API objects, like upstream's Cacher over etcd3. Lists and watches are served
+ * from one watch cache per resource (see keys.ts), and writes use compare-and-swap.
  */
 export class EtcdStore {
   private readonly clock: Clock;
@@ -79,9 +75,10 @@ export class EtcdStore {
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
   private readonly pacer: FlushPacer;
   private loaded = false;
-  /** The error for all watches, once etcd is known to have been restored. */
-  private restored: ApiError | undefined;
-  private readonly interruptListeners = new Set<(error?: ApiError) => void>();
+  private readonly stalls: Stalls;
+  private lostLeaderMs = 0;
+  /** What ends each open watch, with the watch's resource. */
+  private readonly interruptListeners = new Map<() => void, string>();
   /**
    * The number of lists from etcd that have read objects of each resource. Most lists of clients
    * are served from the caches instead.
@@ -108,12 +105,18 @@ export class EtcdStore {
     clock: Clock,
     log: Logger,
     client: EtcdClient,
-    { transformer, maxHistory, onRestored }: EtcdStoreOptions,
+    { transformer, maxHistory }: EtcdStoreOptions,
   ) {
     this.clock = clock;
     this.log = log;
     this.transformer = transformer;
-    if (transformer) transformer.onReplaced = () => this.retryUnreadable();
+    this.stalls = new Stalls({
+      clock,
+      log,
+      decode: (kv) => this.decodeListed(kv),
+      interrupt: (resource) => this.interrupt(resource),
+      recover: (resource, changes) => this.cache(resource).reinitialize(changes, this.revision),
+    });
 
     this.pacer = new FlushPacer(clock, FLUSH_PERIOD_MS, () => {
       for (const flush of this.pendingFlushes) flush();
@@ -125,10 +128,7 @@ export class EtcdStore {
     this.feed = new Feed(this.client, clock, log, {
       load: (revision, values) => this.load(revision, values),
       put: (kv) => this.put(kv),
-      remove: (key, revision) => {
-        const text = key.toString();
-        this.cache(resourceOfKey(text)).remove(text, revision);
-      },
+      remove: (key, revision) => this.delete(key.toString(), revision),
       reached: (revision) => {
         // If part of the history was lost, the feed never delivers some of these writes, so they
         // are removed here.
@@ -139,17 +139,13 @@ export class EtcdStore {
         this.pacer.changed();
       },
       lostLeader: () => {
-        for (const listener of [...this.interruptListeners]) listener();
+        this.lostLeaderMs = clock.monotonic();
+        this.interrupt();
       },
-      rolledBack:
-        onRestored &&
-        ((reason) => {
-          this.restored = apiError("Expired", `etcd was restored from a snapshot: ${reason}`);
-          for (const listener of [...this.interruptListeners]) listener(this.restored);
-          onRestored(reason);
-        }),
     });
-    this.readIndex = new ReadIndex(() => this.feed.catchUp((revision) => this.waitFor(revision)));
+    this.readIndex = new ReadIndex(() =>
+      this.feed.catchUp((revision) => this.waitFor(revision, MAX_CACHE_SYNC_MS)),
+    );
   }
 
   async start(): Promise<void> {
@@ -158,6 +154,7 @@ export class EtcdStore {
 
   stop(): void {
     this.feed.stop();
+    this.stalls.stop();
     this.pacer.stop();
     this.client.close();
   }
@@ -175,22 +172,22 @@ export class EtcdStore {
     return raceTimeout(this.clock, timeoutMs, read, () => "context deadline exceeded");
   }
 
-  /** Returns why the caches can't be used at all, or undefined if they can. */
-  get fault(): string | undefined {
-    return this.restored?.message ?? (this.loaded ? undefined : "etcd is unavailable");
+  /** Returns whether every cache can read its objects. */
+  get isReadable(): boolean {
+    return this.stalls.isEmpty;
   }
 
-  /** Returns why the caches get no changes, or undefined if they do. It only affects /readyz. */
-  get staleness(): string | undefined {
-    const { silenceMs } = this.feed;
-    return silenceMs > MAX_SILENCE_MS
-      ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`
-      : undefined;
+  /** Returns whether a resource's cache has stopped at a value that it can't read. */
+  isStalled(resource: string): boolean {
+    return this.stalls.get(resource) !== undefined;
   }
 
-  /**
-   * Returns the revision that the caches have reached. Lists return it as their resourceVersion.
-   */
+  /** Returns the revision that a resource's cache has reached. */
+  getCacheRevision(resource: string): number {
+    return this.stalls.get(resource)?.revision ?? this.revision;
+  }
+
+  /** Returns the revision that the caches have reached, unless they are stalled. */
   get revision(): number {
     return this.feed.revision;
   }
@@ -210,11 +207,6 @@ export class EtcdStore {
 
   /** Resolves when the caches hold every write acknowledged before this call. */
   waitUntilFresh(): Promise<void> {
-    if (this.restored) {
-      return Promise.reject(
-        apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }),
-      );
-    }
     return this.readIndex.waitUntilFresh();
   }
 
@@ -230,11 +222,11 @@ export class EtcdStore {
         this.log.debug("could not read the revision of etcd", { error }),
       );
     }
-    return this.waitFor(revision);
+    return this.waitFor(revision, MAX_REVISION_WAIT_MS);
   }
 
-  private async waitFor(revision: number): Promise<true> {
-    if (await this.feed.waitFor(revision, MAX_CACHE_SYNC_MS)) return true;
+  private async waitFor(revision: number, timeoutMs: number): Promise<true> {
+    if (await this.feed.waitFor(revision, timeoutMs)) return true;
     throw tooLargeVersion(revision, this.revision);
   }
 
@@ -244,42 +236,49 @@ export class EtcdStore {
   }
 
   /**
-   * Returns whether the etcd member is considered to have a leader. While it has none, upstream's
-   * Cacher is not ready, and serves no stale reads.
+   * Returns whether a resource's cache serves requests. It doesn't if the etcd member has lost its
+   * leader, or if the resource can't be listed.
    */
-  get hasLeader(): boolean {
-    return this.feed.hasLeader;
+  isReady(resource: string): boolean {
+    return this.feed.hasLeader && this.stalls.get(resource)?.state.phase !== "initializing";
+  }
+
+  /** @throws ApiError TooManyRequests, as upstream's Cacher does, unless `isReady` */
+  requireReady(resource: string): void {
+    if (this.isReady(resource)) return;
+    const state = this.stalls.get(resource)?.state;
+    const { sinceMs, error } =
+      state?.phase === "initializing" ? state : { sinceMs: this.lostLeaderMs, error: undefined };
+
+    const seconds = Math.exp((RETRY_GROWTH * (this.clock.monotonic() - sinceMs)) / 1000);
+    throw apiError("TooManyRequests", `storage is (re)initializing${error ? `: ${error}` : ""}`, {
+      retryAfterSeconds: Math.floor(Math.min(seconds, MAX_RETRY_SECONDS)),
+    });
   }
 
   /**
-   * Checks that etcd has a leader.
-   * @throws ApiError as upstream's Cacher does, while etcd refuses to be watched
+   * Registers a listener that must end its watch, because the resource's cache is starting over.
+   * @returns a function that removes the listener
+   * @throws ApiError as `requireReady` does
    */
-  requireLeader(): void {
-    if (!this.hasLeader) {
-      throw apiError("TooManyRequests", "storage is (re)initializing", { retryAfterSeconds: 1 });
-    }
-  }
-
-  /**
-   * Registers a listener for interruptions of watches, and returns a function that removes it. The
-   * listener must end its watch: with an error that makes clients relist if etcd was restored from
-   * a snapshot, and without one if the member has lost its leader, so that it would be stale.
-   * @throws ApiError if either has happened already
-   */
-  onInterrupted(listener: (error?: ApiError) => void): () => void {
-    if (this.restored) throw this.restored;
-    this.requireLeader();
-
-    this.interruptListeners.add(listener);
+  onInterrupted(resource: string, listener: () => void): () => void {
+    this.requireReady(resource);
+    this.interruptListeners.set(listener, resource);
     return () => this.interruptListeners.delete(listener);
+  }
+
+  /** Ends the watches of one resource, or of all. */
+  private interrupt(only?: string): void {
+    for (const [listener, resource] of [...this.interruptListeners]) {
+      if (resource === (only ?? resource)) listener();
+    }
   }
 
   /**
    * Ends the open watches within `graceMs`, spread out so that they don't all reconnect at once.
    */
   async endWatches(graceMs: number): Promise<void> {
-    const listeners = [...this.interruptListeners];
+    const listeners = [...this.interruptListeners.keys()];
     const perSecond = Math.max((1000 * listeners.length) / graceMs, MIN_WATCH_TERMINATION_RATE);
     const throttle = new Throttle(this.clock, { perSecond, burst: 1 });
 
@@ -291,7 +290,10 @@ export class EtcdStore {
     );
   }
 
-  /** Reads the latest version of a key from etcd itself, not from the cache. */
+  /**
+   * Reads the latest version of a key from etcd itself, not from the cache.
+   * @throws ApiError if the value can't be decrypted or decoded
+   */
   async read(key: string): Promise<Entry | undefined> {
     const { kvs } = await this.measured(
       "get",
@@ -352,7 +354,7 @@ export class EtcdStore {
         this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })),
       );
       return {
-        entries: page.kvs.map((kv) => this.decodeEntry(kv)),
+        entries: page.kvs.map((kv) => this.decodeListed(kv)),
         more: page.more,
         count: page.count,
       };
@@ -481,7 +483,7 @@ export class EtcdStore {
    * out.
    */
   private canResume(resource: string, revision: number): boolean {
-    if (revision < this.loadRevision) return false;
+    if (revision < this.loadRevision || this.isStalled(resource)) return false;
     return resource === "events" || revision >= this.cache(resource).expiredRevision;
   }
 
@@ -497,35 +499,32 @@ export class EtcdStore {
     this.lists.set(resource, (this.lists.get(resource) ?? 0) + 1);
   }
 
+  /** Fills the caches at the start, or after etcd has compacted changes that the feed has missed. */
   private load(revision: number, values: KeyValue[]): void {
-    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString())))) {
-      this.countList(resource);
-    }
-    if (!this.loaded) {
-      this.loaded = true;
-      this.loadRevision = revision;
-      for (const cache of this.caches.values()) cache.begin(revision);
-      for (const kv of values) this.take(kv, (cache, entry) => cache.load(entry));
-      return;
-    }
-    // etcd compacted its history while this server had no watch. So the caches are diffed against
-    // the new list, and each difference becomes an event.
-    const existing = new Set<string>();
-    for (const kv of values.sort((a, b) => a.modRevision - b.modRevision)) {
-      existing.add(kv.key.toString());
-      this.take(kv, (cache, entry) => cache.restore(entry));
-    }
-    for (const cache of this.caches.values()) cache.retain(existing, revision);
-  }
+    const isFirst = !this.loaded;
+    this.loaded = true;
+    this.loadRevision = revision;
+    if (isFirst) for (const cache of this.caches.values()) cache.begin(revision);
+    this.interrupt();
 
-  /** Retries decrypting the unreadable values. */
-  private retryUnreadable(): void {
-    for (const cache of this.caches.values()) {
-      for (const { kv } of [...cache.unreadableValues.values()]) {
-        this.take(kv, (_, entry) => cache.restore(entry));
+    const listed = Map.groupBy(values, ({ key }) => resourceOfKey(key.toString()));
+    for (const resource of new Set([...listed.keys(), ...this.caches.keys()])) {
+      if (listed.has(resource)) this.countList(resource);
+      const cache = this.cache(resource);
+      const current: Values<KeyValue> = new Map(
+        Array.from(cache.scan(""), ({ key }) => [key, undefined]),
+      );
+      for (const kv of listed.get(resource) ?? []) current.set(kv.key.toString(), kv);
+
+      const entries = this.stalls.decodeList(resource, current, this.revision);
+      if (!entries) {
+        if (isFirst) cache.isSynced = false;
+      } else if (isFirst) {
+        for (const entry of entries.values()) cache.load(entry!);
+      } else {
+        cache.reinitialize(entries, revision);
       }
     }
-    this.pacer.changed();
   }
 
   private writtenEntry(
@@ -535,43 +534,52 @@ export class EtcdStore {
     lease: string,
     isFirst: boolean,
   ): Entry {
-    // etcd usually sends the response and the watch event together, so the feed may already have
-    // cached the entry.
-    const cached =
-      revision <= this.feed.revision ? this.cache(resourceOfKey(key)).at(key, revision) : undefined;
-    if (cached) return cached;
     const entry = entryOfStored(key, value, revision, lease);
     entry.isFirst = isFirst;
-    if (revision > this.feed.revision) this.written.set(revision, entry);
+    // etcd usually sends the response and the watch event together, so the feed may already have
+    // cached the entry.
+    if (revision <= this.revision) return this.findCached(entry) ?? entry;
+    this.written.set(revision, entry);
     return entry;
   }
 
-  private put(kv: KeyValue): void {
-    const localWrite = this.written.size > 0 ? this.written.get(kv.modRevision) : undefined;
-    // The auxiliary writes of a written key have the same revision.
-    if (localWrite && localWrite.key === kv.key.toString()) {
-      this.written.delete(kv.modRevision);
-      this.cache(resourceOfKey(localWrite.key)).put(localWrite);
-      return;
-    }
-    this.take(kv, (cache, entry) => cache.put(entry));
+  /**
+   * Returns the cache's copy of an entry, which may be parsed already. The revision alone doesn't
+   * identify it, because a restored etcd uses revisions again.
+   */
+  private findCached({ key, json }: Entry): Entry | undefined {
+    const cached = this.caches.get(resourceOfKey(key))?.get(key);
+    return cached?.json.equals(json) ? cached : undefined;
   }
 
-  /**
-   * Decodes a value from etcd and passes it to `into`. If a value can't be read, all others are
-   * still served. Only requests for this object, and lists with it, get the error.
-   */
-  private take(kv: KeyValue, into: (cache: WatchCache, entry: Entry) => void): void {
+  private put(kv: KeyValue): void {
     const key = kv.key.toString();
-    const cache = this.cache(resourceOfKey(key));
+    const resource = resourceOfKey(key);
+    const stall = this.stalls.get(resource);
+    if (stall) return void stall.missed.set(key, kv);
+
+    const localWrite = this.written.size > 0 ? this.written.get(kv.modRevision) : undefined;
+    // The auxiliary writes of a written key have the same revision.
+    const isLocal = localWrite?.key === key;
+    if (isLocal) this.written.delete(kv.modRevision);
+
+    const cache = this.cache(resource);
     try {
-      into(cache, this.decodeEntry(kv, key));
+      cache.put(isLocal ? localWrite : this.decodeEntry(kv, key));
     } catch (error) {
-      // Only a bad value leads to an API error here, even if a watch is the first to parse it.
+      // Only a bad value leads to an API error here, even if a watch is the first to use it.
       if (!isApiError(error)) throw error;
-      const reason = error.message.replace("Internal error occurred: ", "");
-      this.log.error("a stored value cannot be read", { key, error: reason });
-      cache.markUnreadable(key, { reason, kv });
+      this.stalls.freeze(resource, kv);
+    }
+  }
+
+  private delete(key: string, revision: number): void {
+    const resource = resourceOfKey(key);
+    const stall = this.stalls.get(resource);
+    if (stall) {
+      stall.missed.set(key, undefined);
+    } else {
+      this.cache(resource).remove(key, revision);
     }
   }
 
@@ -591,6 +599,25 @@ export class EtcdStore {
       stale: false,
     };
     const isFirst = kv.createRevision === kv.modRevision;
-    return Object.assign(entryOfStored(key, value, kv.modRevision, kv.lease), { stale, isFirst });
+    const entry = entryOfStored(key, value, kv.modRevision, kv.lease);
+    const cached = this.findCached(entry);
+    if (cached?.stale === stale) return cached;
+
+    checkDecodable(entry);
+    return Object.assign(entry, { stale, isFirst });
+  }
+
+  /** Decodes an item of a list. As upstream, only a failure to decrypt it names its key. */
+  private decodeListed(kv: KeyValue): Entry {
+    try {
+      return this.decodeEntry(kv);
+    } catch (error) {
+      if (!isApiError(error, "InternalError")) throw error;
+      const transform = `unable to transform key ${JSON.stringify(kv.key.toString())}`;
+      throw apiError(
+        "InternalError",
+        error.message.replace(": ", () => `: ${transform}: `),
+      );
+    }
   }
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Entry, entryOfStored } from "./entry.ts";
+import { entryOfStored } from "./entry.ts";
 import type { Scope } from "./listeners.ts";
 import { WatchCache } from "./watch-cache.ts";
 
@@ -42,11 +42,4 @@ test("a listener with a scope hears of the objects that enter, stay in or leave 
   assert.equal(cache.watchers, 4);
   for (const { stop } of listeners) stop();
   assert.equal(cache.watchers, 0);
-});
-
-test("a value that isn't JSON reaches the listeners of all nodes, so that their watches end", () => {
-  const cache = new WatchCache(0);
-  const { revisions } = listen(cache, { nodeName: "n1" });
-  cache.put(new Entry("/pods/a", 1, Buffer.from("{broken}")));
-  assert.deepEqual(revisions, [1]);
 });

@@ -55,13 +55,7 @@ export class Listeners<L> {
   }
 
   private listNodeNames(entry: Entry, previous: Entry | undefined): string[] {
-    try {
-      const [now, before] = [getNodeName(entry), getNodeName(previous ?? entry)];
-      return now === before ? [now] : [now, before];
-    } catch {
-      // The value can't be read, so it may concern any node. The listeners get the same error when
-      // they read it.
-      return [...this.byNode.keys()];
-    }
+    const [now, before] = [getNodeName(entry), getNodeName(previous ?? entry)];
+    return now === before ? [now] : [now, before];
   }
 }

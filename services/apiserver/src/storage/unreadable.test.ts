@@ -39,81 +39,70 @@ function value(name: string, revision: number, sealedBy = known): KeyValue {
   });
 }
 
-/** Starts a store that has key 1 on an etcd with these values at revision 10, and watches Secrets. */
+/** Starts an EtcdStore that has key 1, with these values at revision 10, and watches Secrets. */
 async function startWith(t: TestContext, values: KeyValue[]) {
   const transformer = new Transformer(rules(1), toGroupResource);
-  const { store, put, compact } = await startStore(t, { revision: 10, values, transformer });
+  const started = await startStore(t, { revision: 10, values, transformer });
 
-  const cache = store.cache("secrets");
+  const cache = started.store.cache("secrets");
   const seen: string[] = [];
-  cache.subscribe(store.revision, ({ type, entry }) =>
-    seen.push(`${type} ${entry.name} ${entry.revision}`),
-  );
-  return { transformer, cache, seen, put, compact };
+  cache.subscribe(10, ({ type, entry }) => seen.push(`${type} ${entry.name} ${entry.revision}`));
+  return { ...started, transformer, cache, seen };
 }
 
-test("a value that can't be decrypted doesn't keep others from being updated after changes were lost", async (t) => {
-  const { cache, seen, compact } = await startWith(t, [
-    value("a", 2),
-    value("bad", 3, lost),
-    value("gone", 4),
-  ]);
-  await compact(50, [value("a", 40), value("bad", 3, lost), value("new", 41)]);
-  assert.deepEqual(seen, ["MODIFIED a 40", "ADDED new 41", "DELETED gone 50"]);
-  assert.deepEqual(
-    Array.from(cache.readable(SECRETS), ({ name }) => name),
-    ["a", "new"],
-  );
-  assert.throws(
-    () => cache.get(`${SECRETS}bad`),
-    /unable to transform key "\/registry\/secrets\/ns\/bad"/,
-  );
-  await compact(60, [value("a", 40), value("new", 41)]);
-  assert.equal(cache.get(`${SECRETS}bad`), undefined, "it was deleted");
-});
+test("a value that can't be decrypted freezes its resource, which then fails until the key is there", async (t) => {
+  const { clock, store, transformer, cache, seen, put } = await startWith(t, [value("a", 9)]);
+  const interrupted: string[] = [];
+  for (const resource of ["secrets", "pods"]) {
+    store.onInterrupted(resource, () => interrupted.push(resource));
+  }
 
-test("a list names all values that can't be read", async (t) => {
-  const cut = { ...value("cut", 4), value: Buffer.from("k8s:enc:x") };
-  const { cache } = await startWith(t, [value("a", 2), value("bad", 3, lost), cut]);
-  assert.throws(() => [...cache.scan(SECRETS)], /ns\/bad.*ns\/cut/);
-});
-
-test("a change that another server encrypted with a new key becomes visible as soon as this server has the key", async (t) => {
-  const { transformer, cache, seen, put } = await startWith(t, [value("a", 9), value("b", 8)]);
   put(value("b", 11, lost));
   put(value("a", 12));
-  assert.deepEqual(seen, ["MODIFIED a 12"]);
+  await clock.advanceAsync(30_000);
+  assert.deepEqual([seen, interrupted, store.getCacheRevision("secrets")], [[], [], 10]);
+  store.requireReady("secrets");
+
+  await clock.advanceAsync(1000);
+  assert.deepEqual(interrupted, ["secrets"]);
+  store.requireReady("pods");
+  assert.throws(() => store.requireReady("secrets"), {
+    code: 429,
+    message: `storage is (re)initializing: failed to list secrets: unable to transform key "${SECRETS}b": no matching prefix found`,
+  });
+
   transformer.replace(rules(1, 2));
-  assert.deepEqual(seen, ["MODIFIED a 12", "MODIFIED b 11"]);
-  assert.equal(cache.get(`${SECRETS}b`)!.revision, 11);
+  await clock.advanceAsync(1000);
+  store.requireReady("secrets");
+  assert.deepEqual(seen, ["ADDED b 11", "MODIFIED a 12"]);
+  assert.throws(() => cache.subscribe(10, () => {}), /too old resource version/);
 });
 
-test("a value that isn't JSON affects only its own object, even if a watch finds it first", async (t) => {
-  const { store, put } = await startStore(t);
-  const storageResource = resourcePrefix("pods", "ns");
-  const pods = store.cache("pods");
-  const putPod = (name: string, text: string, revision: number) =>
-    put(
-      KeyValue.create({
-        key: Buffer.from(storageResource + name),
-        value: Buffer.from(text),
-        modRevision: revision,
-      }),
-    );
+test("a resource with an unreadable value doesn't sync at the start, until it is overwritten", async (t) => {
+  const values = [value("a", 2), value("bad", 3, lost)];
+  const { clock, store, cache, put } = await startWith(t, values);
+  assert.deepEqual([cache.isSynced, cache.size, store.isReady("secrets")], [false, 0, false]);
 
-  const seen: string[] = [];
-  for (let i = 0; i < 2; i++) pods.subscribe(1, ({ entry }) => seen.push(entry.name));
-  putPod("cut", '{"metadata":{"name":"cut"', 2);
-  putPod("bad", '{"metadata":{"name":"bad"},,}', 3);
-  putPod("good", '{"metadata":{"name":"good"}}', 4);
-
-  assert.deepEqual(seen, ["good", "good"]);
-  assert.throws(
-    () => pods.get(`${storageResource}bad`),
-    /unable to decode key "\/registry\/pods\/ns\/bad"/,
-  );
-  assert.throws(
-    () => pods.get(`${storageResource}cut`),
-    /unable to decode key "\/registry\/pods\/ns\/cut"/,
-  );
+  put(value("bad", 11));
+  await clock.advanceAsync(1000);
+  assert.deepEqual([cache.isSynced, cache.size, store.isReady("secrets")], [true, 2, true]);
 });
+
+test("after a compaction, watches end, and the server's own subscribers get the differences", async (t) => {
+  const { store, seen, compact } = await startWith(t, [value("a", 2), value("gone", 4)]);
+  const interrupt = t.mock.fn();
+  store.onInterrupted("secrets", interrupt);
+
+  await compact(50, [value("a", 40), value("new", 41)]);
+  assert.deepEqual(seen, ["MODIFIED a 40", "DELETED gone 50", "ADDED new 41"]);
+  assert.equal(interrupt.mock.callCount(), 1);
+});
+
+for (const text of ['{"metadata":{"name":"cut"', '{"metadata":{"name":"a"},,}', "{x}", "null"]) {
+  test(`the value ${text} stops its resource, and the error doesn't name its key`, async (t) => {
+    const key = Buffer.from(`${resourcePrefix("pods", "ns")}a`);
+    const values = [KeyValue.create({ key, value: Buffer.from(text), modRevision: 1 })];
+    const { store } = await startStore(t, { values });
+    assert.throws(() => store.requireReady("pods"), /failed to list pods: couldn't get version/);
+  });
+}

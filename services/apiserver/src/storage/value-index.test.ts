@@ -41,11 +41,3 @@ test("a label index lookup finds the same objects as a full scan, after any chan
     assert.deepEqual([...cache.lookUp({ label, value }, prefix, after)], all);
   }
 });
-
-test("an object that can't be read is an error, as in a list without a selector", () => {
-  const cache = new WatchCache(0);
-  cache.put(entry("/pods/a/1", 1, { app: "a" }));
-  cache.markUnreadable("/pods/a/2", { reason: "no key", kv: {} as never });
-  assert.throws(() => cache.lookUp({ label: "app", value: "a" }, "/pods/a/"), /no key/);
-  assert.equal([...cache.lookUp({ label: "app", value: "a" }, "/pods/b/")].length, 0);
-});

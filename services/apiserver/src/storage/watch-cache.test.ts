@@ -157,3 +157,13 @@ test("a backfill doesn't repeat the changes of a revision that was partly trimme
   cache.subscribe(10, (change) => seen.push(change.entry.name));
   assert.deepEqual(seen, ["a", "b"]);
 });
+
+test("the history of large objects is bounded by their size", () => {
+  const cache = cacheWith();
+  const mebibyte = "x".repeat(2 ** 20);
+  for (let revision = 11; revision <= 110; revision++) cache.put(entry("a", revision, mebibyte));
+
+  const kept = 110 - cache.forgottenRevision;
+  assert.ok(kept >= 30 && kept <= 36, `${kept} changes are kept`);
+  assert.equal(cache.bytes, cache.get(`${PODS}a`)?.json.length);
+});

@@ -1,6 +1,5 @@
-import { type ApiError, apiError } from "@flotilla/api";
+import { apiError } from "@flotilla/api";
 import { assert } from "@flotilla/base";
-import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { type Entry, entryAt } from "./entry.ts";
 import { Listeners, type Scope } from "./listeners.ts";
 import { type Lookup, ValueIndexes } from "./value-index.ts";
@@ -13,12 +12,6 @@ export interface Change {
   revision: number;
 }
 
-/** A stored value that can't be decrypted or isn't JSON. */
-export interface Unreadable {
-  reason: string;
-  kv: KeyValue;
-}
-
 export type Listener = (change: Change) => void;
 
 /**
@@ -26,6 +19,8 @@ export type Listener = (change: Change) => void;
  * etcd.
  */
 const MAX_HISTORY = 2_000;
+/** The most that the objects of those changes may add up to, in bytes of JSON. */
+const MAX_HISTORY_BYTES = 32 * 1024 * 1024;
 /** This many changes are kept however old they are. Upstream: defaultLowerBoundCapacity. */
 const MIN_HISTORY = 100;
 /** The history may exceed its limit by a tenth before it is trimmed, since trimming copies it. */
@@ -50,9 +45,12 @@ export class WatchCache {
   /** Keys of deleted entries that haven't been removed from `keys` yet. */
   private readonly deletedKeys = new Set<string>();
   private history: Change[] = [];
+  private historyBytes = 0;
+  /** The total size of the objects, in bytes of JSON. */
+  bytes = 0;
   private readonly listeners = new Listeners<Listener>();
-  /** Keys whose stored values can't be read. `entries` may still have an older version of them. */
-  private readonly unreadable = new Map<string, Unreadable>();
+  /** False if the first list of the resource has failed, until one succeeds. The cache is empty. */
+  isSynced = true;
   private forgotten: number;
   /** Changes up to this revision were known at the last call of `ageHistory`. */
   private agedRevision = 0;
@@ -90,31 +88,19 @@ export class WatchCache {
     return this.forgotten;
   }
 
-  /**
-   * Returns the entry of a key, if any.
-   * @throws ApiError InternalError if the stored value can't be read
-   */
   get(key: string): Entry | undefined {
-    const bad = this.unreadable.size > 0 && this.unreadable.get(key);
-    if (bad) throw corrupt([[key, bad]]);
     return this.entries.get(key);
   }
 
-  /** Returns the entry of a key if it has this revision. */
-  at(key: string, revision: number): Entry | undefined {
-    const entry = this.entries.get(key);
-    return entry?.revision === revision ? entry : undefined;
-  }
-
-  /**
-   * Returns the entries whose key starts with `prefix` and comes after `after`, in the order of
-   * their keys.
-   * @throws ApiError InternalError that names those that can't be read, since a list without them
-   *   would be wrong
-   */
-  scan(prefix: string, after = ""): Generator<Entry> {
-    this.checkReadable(prefix);
-    return this.readable(prefix, after);
+  /** Yields the entries whose key starts with `prefix` and comes after `after`, sorted by key. */
+  *scan(prefix: string, after = ""): Generator<Entry> {
+    const keys = this.sortedKeys();
+    for (let i = lowerBound(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
+      const key = keys[i];
+      if (!key?.startsWith(prefix)) return;
+      const entry = this.entries.get(key);
+      if (entry) yield entry;
+    }
   }
 
   /**
@@ -133,29 +119,8 @@ export class WatchCache {
 
   /** Returns the entries that an index finds, limited to a prefix and to the keys after `after`. */
   lookUp(lookup: Lookup, prefix: string, after = ""): Entry[] {
-    this.checkReadable(prefix);
     const keys = this.indexes.find(lookup).filter((key) => key.startsWith(prefix) && key > after);
     return keys.map((key) => this.entries.get(key)).filter((entry) => entry !== undefined);
-  }
-
-  private checkReadable(prefix: string): void {
-    const bad =
-      this.unreadable.size === 0
-        ? []
-        : [...this.unreadable].filter(([key]) => key.startsWith(prefix));
-    if (bad.length > 0) throw corrupt(bad);
-  }
-
-  /** Yields the entries under a prefix as `scan` does, but omits those that can't be read. */
-  *readable(prefix: string, after = ""): Generator<Entry> {
-    const keys = this.sortedKeys();
-    for (let i = lowerBound(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
-      const key = keys[i];
-      if (!key?.startsWith(prefix)) return;
-      if (this.unreadable.size > 0 && this.unreadable.has(key)) continue;
-      const entry = this.entries.get(key);
-      if (entry) yield entry;
-    }
   }
 
   /** Sets the revision at which the objects were first read. Earlier changes are unknown. */
@@ -166,39 +131,22 @@ export class WatchCache {
   }
 
   /**
-   * Records that a key exists, but that its value can't be read. Watches see its next version that
-   * can be read.
+   * Catches up after changes were missed. Subscribers get an event for each difference, but the
+   * history begins again, so that clients have to list.
+   * @param changes the current entries of the keys that may differ, or undefined for deleted ones
    */
-  markUnreadable(key: string, value: Unreadable): void {
-    this.unreadable.set(key, value);
-  }
-
-  /** Returns the values that can't be read, by their keys. */
-  get unreadableValues(): ReadonlyMap<string, Unreadable> {
-    return this.unreadable;
-  }
-
-  /**
-   * Applies a value that was reread after changes were lost or a missing decryption key was added.
-   * If it differs from the cached one, watches get an event. The value may be older than other
-   * changes, so the event is recorded as a current change.
-   */
-  restore(entry: Entry): void {
-    this.unreadable.delete(entry.key);
-    if (this.entries.get(entry.key)?.revision !== entry.revision) {
-      this.put(entry, Math.max(entry.revision, this.lastRevision));
+  reinitialize(changes: ReadonlyMap<string, Entry | undefined>, revision: number): void {
+    for (const [key, entry] of changes) {
+      if (!entry) {
+        this.remove(key, revision);
+      } else if (!this.entries.get(key)?.json.equals(entry.json)) {
+        this.put(entry, revision);
+      }
     }
-  }
-
-  /**
-   * Deletes what etcd no longer has, after changes were lost.
-   * @param existing all keys that etcd has
-   */
-  retain(existing: ReadonlySet<string>, revision: number): void {
-    const known = new Set([...this.entries.keys(), ...this.unreadable.keys()]);
-    for (const key of known) {
-      if (!existing.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
-    }
+    this.lastRevision = revision;
+    this.forgetHistory();
+    this.expiredRevision = revision;
+    this.isSynced = true;
   }
 
   /**
@@ -216,14 +164,13 @@ export class WatchCache {
       ...changes,
       ...this.history.filter((change) => change.revision > this.forgotten),
     ];
+    this.historyBytes = countBytes(this.history);
     this.forgotten = revision;
   }
 
   /** Adds an entry of the first list, without an event. */
   load(entry: Entry): void {
-    if (!this.entries.has(entry.key)) this.addKey(entry.key);
-    this.entries.set(entry.key, entry);
-    this.indexes.changed(entry.key);
+    this.replace(entry);
   }
 
   /**
@@ -231,19 +178,15 @@ export class WatchCache {
    * @param revision differs from the entry's only for values that were read late
    */
   put(entry: Entry, revision = entry.revision): void {
-    const previous = this.entries.get(entry.key);
-    if (!previous) this.addKey(entry.key);
-    if (this.unreadable.size > 0) this.unreadable.delete(entry.key);
-    this.entries.set(entry.key, entry);
-    this.indexes.changed(entry.key);
+    const previous = this.replace(entry);
     this.emit({ type: previous ? "MODIFIED" : "ADDED", entry, previous, revision });
   }
 
   remove(key: string, revision: number): void {
-    if (this.unreadable.size > 0) this.unreadable.delete(key);
     const previous = this.entries.get(key);
     if (!previous) return;
     this.entries.delete(key);
+    this.bytes -= previous.json.length;
     this.indexes.changed(key);
     this.deletedKeys.add(key);
     if (this.deletedKeys.size > this.keys.length / 2) this.sweepKeys();
@@ -278,11 +221,12 @@ export class WatchCache {
   }
 
   /**
-   * Drops the history, because the resource no longer exists. A watch that starts before its last
-   * change gets an Expired error.
+   * Drops the history, for example because the resource no longer exists. A watch that starts before
+   * the last change gets an Expired error.
    */
   forgetHistory(): void {
     this.history = [];
+    this.historyBytes = 0;
     this.forgotten = this.lastRevision;
   }
 
@@ -293,23 +237,44 @@ export class WatchCache {
   ageHistory(): void {
     const old = lowerBound(this.history, (change) => change.revision <= this.agedRevision);
     this.dropOldest(Math.min(old, this.history.length - MIN_HISTORY));
-    this.expiredRevision = Math.min(this.agedRevision, this.forgotten);
+    const expired = Math.min(this.agedRevision, this.forgotten);
+    this.expiredRevision = Math.max(this.expiredRevision, expired);
     this.agedRevision = this.lastRevision;
   }
 
   private dropOldest(count: number): void {
     if (count <= 0) return;
     this.forgotten = this.history[count - 1]!.revision;
+    this.historyBytes -= countBytes(this.history.slice(0, count));
     this.history = this.history.slice(count);
+  }
+
+  private trimHistory(): void {
+    if (this.history.length >= this.maxHistory * SLACK) {
+      this.dropOldest(this.history.length - this.maxHistory);
+    }
+    if (this.historyBytes < MAX_HISTORY_BYTES * SLACK) return;
+
+    let excess = this.historyBytes - MAX_HISTORY_BYTES;
+    this.dropOldest(1 + this.history.findIndex(({ entry }) => (excess -= entry.json.length) <= 0));
+  }
+
+  /** Returns the entry that the key had before. */
+  private replace(entry: Entry): Entry | undefined {
+    const previous = this.entries.get(entry.key);
+    if (!previous) this.addKey(entry.key);
+    this.entries.set(entry.key, entry);
+    this.bytes += entry.json.length - (previous?.json.length ?? 0);
+    this.indexes.changed(entry.key);
+    return previous;
   }
 
   private emit(change: Change): void {
     assert(change.revision >= this.lastRevision, "changes arrive in order");
     this.lastRevision = change.revision;
     this.history.push(change);
-    if (this.history.length >= this.maxHistory * SLACK) {
-      this.dropOldest(this.history.length - this.maxHistory);
-    }
+    this.historyBytes += change.entry.json.length;
+    this.trimHistory();
     let failure: unknown;
     this.listeners.forEach(change.entry, change.previous, (listener) => {
       try {
@@ -341,18 +306,8 @@ export class WatchCache {
   }
 }
 
-/** How many values the error of a list names. */
-const MAX_NAMED = 100;
-
-/**
- * Returns the error for values that can't be read. It names their keys, so that an administrator
- * can find and delete them.
- */
-function corrupt(values: readonly [string, Unreadable][]): ApiError {
-  const named = values.slice(0, MAX_NAMED).map(([, { reason }]) => reason);
-  const more = values.length > MAX_NAMED ? [`and ${values.length - MAX_NAMED} more`] : [];
-  return apiError("InternalError", `Internal error occurred: ${[...named, ...more].join("; ")}`);
-}
+const countBytes = (changes: readonly Change[]): number =>
+  changes.reduce((sum, { entry }) => sum + entry.json.length, 0);
 
 /**
  * Returns the index of the first item for which `isBefore` is false, by a binary search. All items

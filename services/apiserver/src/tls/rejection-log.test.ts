@@ -8,15 +8,15 @@ test("each reason for rejecting a certificate is logged at once, and then at mos
   const clock = new FakeClock();
   const lines: unknown[] = [];
   const rejected = rejectionLog(clock, {
-    warn: (_: string, fields: unknown) => void lines.push(fields),
+    error: (_: string, fields: unknown) => void lines.push(fields),
   } as Logger);
   for (let i = 0; i < 100; i++) rejected("CERT_HAS_EXPIRED");
   rejected("CERT_NOT_YET_VALID");
   await clock.advance(10_000);
   rejected("CERT_HAS_EXPIRED");
   assert.deepEqual(lines, [
-    { error: "failed to verify its certificate: CERT_HAS_EXPIRED" },
-    { error: "failed to verify its certificate: CERT_NOT_YET_VALID" },
-    { error: "failed to verify its certificate: CERT_HAS_EXPIRED", suppressed: 99 },
+    { error: "CERT_HAS_EXPIRED" },
+    { error: "CERT_NOT_YET_VALID" },
+    { error: "CERT_HAS_EXPIRED", suppressed: 99 },
   ]);
 });

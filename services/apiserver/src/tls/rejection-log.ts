@@ -3,10 +3,10 @@ import type { Clock, Logger } from "@flotilla/base";
 const INTERVAL_MS = 10_000;
 
 /**
- * Returns a function that logs why a client's certificate was rejected, because the client is only
+ * Returns a function that logs why a client's credentials were rejected, because the client is only
  * told "Unauthorized". Anyone who can connect can cause this, so each reason is logged at most once
- * in ten seconds, with the number of lines that were suppressed before. The reasons are OpenSSL's
- * few error codes, such as "CERT_HAS_EXPIRED".
+ * in ten seconds, with the number of lines that were suppressed before. A reason must not contain
+ * text of the client's choice.
  */
 export function rejectionLog(clock: Clock, log: Logger): (reason: string) => void {
   const logged = new Map<string, { atMs: number; suppressed: number }>();
@@ -18,10 +18,10 @@ export function rejectionLog(clock: Clock, log: Logger): (reason: string) => voi
       return;
     }
     logged.set(reason, { atMs: nowMs, suppressed: 0 });
-    const error = `failed to verify its certificate: ${reason}`;
-    log.warn(
-      "unable to authenticate a client",
-      last?.suppressed ? { error, suppressed: last.suppressed } : { error },
-    );
+    const suppressed = last?.suppressed;
+    log.error("Unable to authenticate the request", {
+      error: reason,
+      ...(suppressed ? { suppressed } : {}),
+    });
   };
 }

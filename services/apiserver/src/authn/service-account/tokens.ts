@@ -1,6 +1,6 @@
 import type { Secret } from "@flotilla/api";
 import { type Clock, type Random, readJson } from "@flotilla/base";
-import { CompactSign, compactVerify, decodeProtectedHeader } from "jose";
+import { CompactSign, compactVerify, decodeJwt, decodeProtectedHeader } from "jose";
 import type { User } from "../../request/call.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import type { AuthenticationOutput, TokenAuthenticator } from "../authenticator.ts";
@@ -98,21 +98,37 @@ export class ServiceAccountTokens {
   }
 
   readonly authenticate: TokenAuthenticator = async (token, requested, output) => {
+    const reject = (reason: string) => void output.reject?.(reason);
     const claims = await this.verify(token);
-    if (!claims) return undefined;
+    if (!claims) return this.isOwn(token) ? reject("invalid signature") : undefined;
     const now = this.deps.clock.now() / 1000;
-    if (claims.exp !== undefined && claims.exp + LEEWAY_SECONDS < now) return undefined;
-    if (claims.nbf !== undefined && claims.nbf - LEEWAY_SECONDS > now) return undefined;
+    if (claims.exp !== undefined && claims.exp + LEEWAY_SECONDS < now) {
+      return reject("service account token has expired");
+    }
+    if (claims.nbf !== undefined && claims.nbf - LEEWAY_SECONDS > now) {
+      return reject("service account token is not valid yet");
+    }
     const legacy = claims.iss === LEGACY_ISSUER;
     // Legacy tokens have no audience. They are valid for the API audiences.
     const tokenAudiences = legacy ? this.audiences : [claims.aud ?? []].flat();
     const audiences = requested.filter((audience) => tokenAudiences.includes(audience));
-    if (audiences.length === 0) return undefined;
+    if (audiences.length === 0) {
+      return reject("token audiences are invalid for the target audiences");
+    }
     const user = legacy
       ? await this.legacyUser(claims, token, output)
       : await this.boundUser(claims, output);
-    return user && { user, audiences };
+    return user ? { user, audiences } : reject("service account token has been invalidated");
   };
+
+  /** Returns whether a token claims to be from this cluster. */
+  private isOwn(token: string): boolean {
+    try {
+      return [...this.issuers, LEGACY_ISSUER].includes(decodeJwt(token).iss ?? "");
+    } catch {
+      return false;
+    }
+  }
 
   private async verify(token: string): Promise<Claims | undefined> {
     const known = this.verified.get(token);

@@ -3,7 +3,7 @@ import type { Call } from "../../request/call.ts";
 import { notFound } from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { getCache, getStorageKey } from "../../storage/keys.ts";
+import { getCache, getStorageKey, storageName } from "../../storage/keys.ts";
 import { toServedEntry } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 import { parseRevision } from "./revision.ts";
@@ -20,7 +20,7 @@ export async function get(ctx: ServerContext, call: Call, def: ResourceDefinitio
 }
 
 /**
- * Returns the latest version of an object. With a resourceVersion, returns that version or any
+ * Returns the latest version of an object, from etcd. With a resourceVersion, returns that version or any
  * later one, and "0" means any version that is cached.
  * @throws ApiError NotFound
  */
@@ -32,12 +32,11 @@ export async function getEntry(
   resourceVersion?: string | null,
 ): Promise<Entry> {
   const revision = parseRevision(resourceVersion);
-  if (revision === undefined || !ctx.store.hasLeader) {
-    await ctx.store.waitUntilFresh();
-  } else if (revision > 0) {
-    await ctx.store.waitForRevision(revision);
-  }
-  const entry = getCache(ctx, def).get(getStorageKey(def, namespace, name));
+  const key = getStorageKey(def, namespace, name);
+  const isCached = revision !== undefined && ctx.store.isReady(storageName(def));
+  if (isCached && revision > 0) await ctx.store.waitForRevision(revision);
+
+  const entry = isCached ? getCache(ctx, def).get(key) : await ctx.store.read(key);
   if (!entry) throw notFound(def, name);
   return toServedEntry(def, entry);
 }

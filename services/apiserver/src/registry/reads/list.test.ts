@@ -169,9 +169,10 @@ test("after a webhook failure, the next request retries the conversion", async (
 test("after a long time without an etcd leader, the cache serves no stale reads", async () => {
   const { store, request: send } = apiFixture();
   store.seed("configmaps", map("a"));
-  store.hasLeader = false;
-  store.requireLeader = () => assert.fail("rejected");
+  store.isReady = () => false;
+  store.requireReady = () => assert.fail("rejected");
   store.waitUntilFresh = async () => assert.fail("sent to etcd");
+  store.read = async () => assert.fail("sent to etcd");
 
   await assert.rejects(send("GET", `${MAPS}?resourceVersion=0`), /rejected/);
   await assert.rejects(send("GET", `${MAPS}?resourceVersion=0&limit=500`), /sent to etcd/);

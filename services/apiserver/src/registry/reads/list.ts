@@ -5,10 +5,12 @@ import {
   isApiError,
   type ResourceDefinition,
 } from "@flotilla/api";
+import { sleep } from "@flotilla/base";
 import type { Call } from "../../request/call.ts";
 import type { ListMetadata, Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { getCache } from "../../storage/keys.ts";
+import { MAX_REVISION_WAIT_MS } from "../../storage/etcd-store.ts";
+import { getCache, storageName } from "../../storage/keys.ts";
 import { toServedEntries } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 import { invalidOptions, readInteger } from "../options.ts";
@@ -42,15 +44,17 @@ export async function list(
   const filter = createFilter(def, call.info.namespace, "", call.query);
   const plan = await planList(ctx, def, call.query, filter);
   const cache = getCache(ctx, def);
+  const resource = storageName(def);
   // The cache can also serve a past revision, if no object of this resource has changed since.
   const isCached = () =>
-    !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.revision);
+    !plan.exact ||
+    (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.getCacheRevision(resource));
   const read = async () => {
     if (plan.exact && isCached()) await ctx.store.checkKept(plan.revision);
     // An object may have changed during the etcd request, so check the cache again.
     return isCached() ? cachePage(ctx, def, filter, plan) : etcdPage(ctx, def, filter, plan);
   };
-  const revision = plan.exact ? plan.revision : ctx.store.revision;
+  const revision = plan.exact ? plan.revision : ctx.store.getCacheRevision(resource);
   const page = await read().catch((error) => {
     throw isApiError(error, "Expired") ? tooOld(filter, plan) : error;
   });
@@ -106,15 +110,25 @@ async function planList(
     const { revision: at, after } = decodeContinue(token);
     if (at !== LATEST) return { revision: at, exact: true, after: filter.prefix + after, limit };
     await ctx.store.waitUntilFresh();
-    return { revision: 0, exact: false, after: filter.prefix + after, limit };
+    const exact = ctx.store.isStalled(storageName(def));
+    return { revision: ctx.store.revision, exact, after: filter.prefix + after, limit };
   }
 
   // While its cache isn't ready, upstream passes only the cheap lists on to etcd.
-  if (limit === 0 || !filter.empty) ctx.store.requireLeader();
-  if (revision === undefined || !ctx.store.hasLeader) {
+  const resource = storageName(def);
+  if (limit === 0 || !filter.empty) ctx.store.requireReady(resource);
+  const isReady = ctx.store.isReady(resource);
+  if (revision === undefined || !isReady) {
     await ctx.store.waitUntilFresh();
   } else if (revision > 0) {
     await ctx.store.waitForRevision(revision);
+  }
+
+  if (ctx.store.isStalled(resource) && (revision !== 0 || !isReady)) {
+    // Upstream first waits in vain for a frozen cache to catch up.
+    if (isReady) await sleep(ctx.clock, MAX_REVISION_WAIT_MS);
+    const at = match === "Exact" && revision ? revision : ctx.store.revision;
+    return { revision: at, exact: true, after: "", limit };
   }
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list
   // comes in one page.

@@ -52,7 +52,7 @@ async function planWatch(ctx: ServerContext, call: Call, def: ResourceDefinition
   const revision = parseRevision(query.get("resourceVersion"));
   const filter = createFilter(def, call.info.namespace, call.info.name, query);
 
-  ctx.store.requireLeader();
+  ctx.store.requireReady(storageName(def));
   if (revision === undefined) {
     await ctx.store.waitUntilFresh();
   } else if (revision > 0 && isTrue(sendInitial)) {
@@ -64,7 +64,7 @@ async function planWatch(ctx: ServerContext, call: Call, def: ResourceDefinition
     filter,
     initial,
     bookmarks: isTrue(query.get("allowWatchBookmarks")),
-    revision: revision || ctx.store.revision,
+    revision: revision || ctx.store.getCacheRevision(storageName(def)),
     timeoutMs:
       1_000 *
       (seconds > 0
@@ -126,6 +126,7 @@ function startWatch(
   sink: WatchSink,
 ): () => void {
   const cache = getCache(ctx, def);
+  const resource = storageName(def);
 
   const timers: Timer[] = [];
   let unsubscribe = () => {};
@@ -163,7 +164,7 @@ function startWatch(
   const bookmark = () => {
     // This server can be behind another one that has served the client before.
     if (plan.bookmarks && views.idle) {
-      sink.bookmark(Math.max(from, ctx.store.revision), { initial: false });
+      sink.bookmark(Math.max(from, ctx.store.getCacheRevision(resource)), { initial: false });
     }
   };
   const flush = () => {
@@ -195,12 +196,9 @@ function startWatch(
   };
 
   try {
-    unsubscribeInterrupted = ctx.store.onInterrupted((error) => {
-      if (error) sink.error(error.status);
-      closeWatch();
-    });
+    unsubscribeInterrupted = ctx.store.onInterrupted(resource, closeWatch);
     if (plan.initial) {
-      from = ctx.store.revision;
+      from = ctx.store.getCacheRevision(resource);
       views.add(findCandidates(cache, plan.filter), (present) => {
         if (stopped) return;
         for (const entry of present) if (plan.filter.matches(entry)) sink.event("ADDED", entry);

@@ -18,7 +18,6 @@ import { type ServerContext, writeContext } from "../context.ts";
 import { checkDryRun, invalidOptions, readInteger } from "../options.ts";
 import { list } from "../reads/list.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
-import { checkIgnoreReadError, IGNORE_READ_ERROR, removeUnreadable } from "./delete-unreadable.ts";
 import { removeObject } from "./transaction.ts";
 
 /** Kinds whose DELETE returns the object instead of a Status. */
@@ -72,7 +71,6 @@ export async function remove(
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const { options, dryRun } = await deleteOptions(call, def);
-  if (options[IGNORE_READ_ERROR]) return removeUnreadable(ctx, call, def);
   const deletion = await deleteObject(ctx, call, def, namespace, name, options, { dryRun });
   // With 202 Accepted, the object stays until its dependents are deleted.
   const code = !deletion.removed && options.orphanDependents === false ? 202 : 200;
@@ -127,7 +125,6 @@ function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
   const graceSeconds = readInteger(query, "gracePeriodSeconds");
   const policy = query.get("propagationPolicy");
   const orphan = query.get("orphanDependents");
-  const ignore = query.get(IGNORE_READ_ERROR);
   const uid = query.get("uid");
   const resourceVersion = query.get("resourceVersion");
   const preconditions = {
@@ -138,7 +135,6 @@ function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
     ...(graceSeconds === undefined ? {} : { gracePeriodSeconds: graceSeconds }),
     ...(policy === null ? {} : { propagationPolicy: policy }),
     ...(orphan === null ? {} : { orphanDependents: isTrue(orphan) }),
-    ...(ignore === null ? {} : { [IGNORE_READ_ERROR]: isTrue(ignore) }),
     ...(uid === null && resourceVersion === null ? {} : { preconditions }),
     dryRun: query.getAll("dryRun"),
   };
@@ -164,7 +160,6 @@ export function checkDeleteOptions(options: DeleteOptionsBody): void {
     errors.notSupported("propagationPolicy", policy, [...POLICIES, "nil"]);
   }
   checkDryRun(options.dryRun ?? [], errors);
-  checkIgnoreReadError(options, errors);
   if (!errors.empty) throw invalidOptions("DeleteOptions", errors);
 }
 
@@ -246,15 +241,6 @@ export async function removeCollection(
   if (def.namespaced && namespace === "") throw methodNotAllowed();
 
   const { options, dryRun } = await deleteOptions(call, def);
-  if (options[IGNORE_READ_ERROR]) {
-    const errors = new FieldErrors();
-    errors.invalid(
-      IGNORE_READ_ERROR,
-      true,
-      "is not allowed with DELETECOLLECTION, try again after removing the option",
-    );
-    throw invalidOptions("DeleteOptions", errors);
-  }
 
   // With a limit, only the objects of that page are deleted.
   const page = await list(ctx, call, def);

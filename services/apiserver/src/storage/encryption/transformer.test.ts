@@ -54,11 +54,11 @@ test("a value can only be decrypted under its own etcd key, unmodified, and with
   const none = transformer(config(["secrets"], identity));
   assert.throws(
     () => first.open("secrets", KEY.replace(/a$/, "b"), sealed),
-    /unable to transform key/,
+    /Internal error occurred: /,
   );
-  assert.throws(() => first.open("secrets", KEY, changed), /unable to transform key/);
+  assert.throws(() => first.open("secrets", KEY, changed), /Internal error occurred: /);
   assert.throws(() => first.open("secrets", KEY, VALUE), /no matching prefix found/);
-  assert.throws(() => otherKey.open("secrets", KEY, sealed), /unable to transform key/);
+  assert.throws(() => otherKey.open("secrets", KEY, sealed), /Internal error occurred: /);
   assert.throws(
     () => none.open("secrets", KEY, sealed),
     /identity transformer tried to read encrypted data/,

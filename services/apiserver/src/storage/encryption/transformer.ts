@@ -28,8 +28,6 @@ export class Transformer {
   private rules: readonly Rule[];
   private readonly known = new Map<string, readonly Provider[]>();
   private readonly getGroupResource: (storageResource: string) => GroupResource;
-  /** Called when there are new keys, since they may decrypt values that couldn't be read before. */
-  onReplaced: () => void = () => {};
 
   /**
    * Creates a transformer that starts with these encryption rules.
@@ -47,7 +45,6 @@ export class Transformer {
   replace(rules: readonly Rule[]): void {
     this.rules = rules;
     this.known.clear();
-    this.onReplaced();
   }
 
   seal(storageResource: string, key: string, value: Buffer): Buffer {
@@ -84,12 +81,12 @@ export class Transformer {
         // While a key is being replaced, the old and the new one may have
         // the same name. So the next provider with this prefix is tried.
         if (!providers.slice(index + 1).some(({ prefix }) => prefix === provider.prefix)) {
-          throw unreadable(key, error as Error);
+          throw unreadable(error as Error);
         }
       }
     }
 
-    throw unreadable(key, new Error("no matching prefix found"));
+    throw unreadable(new Error("no matching prefix found"));
   }
 
   private listProviders(storageResource: string): readonly Provider[] {
@@ -113,8 +110,5 @@ function matches(pattern: string, { group, resource }: GroupResource): boolean {
   return patternGroup === group && (name === "*" || name === resource);
 }
 
-const unreadable = (key: string, error: Error): Error =>
-  apiError(
-    "InternalError",
-    `Internal error occurred: unable to transform key ${JSON.stringify(key)}: ${error.message}`,
-  );
+const unreadable = ({ message }: Error): Error =>
+  apiError("InternalError", `Internal error occurred: ${message}`);

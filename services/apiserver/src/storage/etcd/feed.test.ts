@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { Code, RpcError } from "@flotilla/rpc";
 import { RangeResponse, WatchResponse } from "@flotilla/rpc/etcd";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { Feed, type FeedClient } from "./feed.ts";
@@ -68,90 +67,6 @@ test("a stalled watch is reopened, with a longer timeout for each further member
   await done;
   assert.equal(feed.revision, 11);
 });
-
-const WRITE = { key: Buffer.from("a"), value: Buffer.from("1"), modRevision: 11 };
-
-/**
- * Starts a feed that has delivered one write, at revision 11. `restart` closes its watch, and
- * changes etcd's state.
- */
-async function startedWithWrite(t: TestContext) {
-  const clock = new FakeClock();
-  let etcd: { revision: number; write?: typeof WRITE | "compacted" } = { revision: 10 };
-  const watches: { data: (response: WatchResponse) => void; ended: (error: Error) => void }[] = [];
-  const client: FeedClient = {
-    async range({ revision }) {
-      const header = { revision: etcd.revision };
-      if (revision === 0) return RangeResponse.create({ header });
-      if (etcd.write === "compacted") {
-        throw new RpcError(
-          Code.OUT_OF_RANGE,
-          "etcdserver: mvcc: required revision has been compacted",
-        );
-      }
-      return RangeResponse.create({ header, kvs: etcd.write ? [etcd.write] : [] });
-    },
-    watch(_, data, ended) {
-      watches.push({ data, ended });
-      return { address: "member", cancel() {} };
-    },
-    failOver() {},
-  };
-
-  const reasons: string[] = [];
-  const sink = {
-    load() {},
-    put() {},
-    remove() {},
-    reached() {},
-    rolledBack: (reason: string) => void reasons.push(reason),
-  };
-
-  const feed = new Feed(client, clock, silentLogger, sink);
-  await feed.start();
-  t.after(() => feed.stop());
-  watches[0]!.data(WatchResponse.create({ events: [{ kv: WRITE }] }));
-
-  const restart = async (state: typeof etcd) => {
-    etcd = state;
-    watches[0]!.ended(new Error("the connection was lost"));
-    await clock.advanceAsync(1000);
-    return { reasons, watches: watches.length };
-  };
-  return { feed, reasons, restart };
-}
-
-test("a read fails instead of using a cache that is ahead of etcd", async (t) => {
-  const { feed, reasons } = await startedWithWrite(t);
-  await assert.rejects(
-    feed.catchUp(async () => true),
-    /etcd was restored from a snapshot/,
-  );
-  assert.deepEqual(reasons, ["etcd is at revision 10, but the cache is at 11"]);
-});
-
-for (const [what, state] of [
-  ["is behind", { revision: 5 }],
-  ["has overtaken the cache without its last write", { revision: 500 }],
-  [
-    "has another write at the same revision",
-    { revision: 11, write: { ...WRITE, value: Buffer.from("2") } },
-  ],
-] as const) {
-  test(`a restore is noticed if etcd ${what}`, async (t) => {
-    const { reasons, watches } = await (await startedWithWrite(t)).restart(state);
-    assert.deepEqual([reasons.length, watches], [1, 1]);
-  });
-}
-
-for (const write of [WRITE, "compacted"] as const) {
-  test(`an ordinary restart of etcd is not a restore, if the last write is ${write === WRITE ? "present" : write}`, async (t) => {
-    assert.deepEqual(await (await startedWithWrite(t)).restart({ revision: 11, write }), {
-      reasons: [],
-      watches: 2,
-    });
-  });
-}
 
 test("a member without a leader is reported after 30 s, until it accepts a watch again", async (t) => {
   const clock = new FakeClock();

@@ -1,6 +1,4 @@
-import { apiError } from "@flotilla/api";
 import { type Clock, type Logger, sleep, type Timer } from "@flotilla/base";
-import { Code, RpcError } from "@flotilla/rpc";
 import { RangeRequest, type WatchResponse } from "@flotilla/rpc/etcd";
 import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { ETCD_PREFIX } from "../keys.ts";
@@ -18,11 +16,6 @@ export interface FeedSink {
   remove(key: Buffer, revision: number): void;
   /** Called when all changes up to `revision` have been delivered. */
   reached(revision: number): void;
-  /**
-   * Called once if etcd lost changes that were already delivered, because it was restored from a
-   * snapshot. The feed has stopped by then. Without this callback, restores aren't detected.
-   */
-  rolledBack?: ((reason: string) => void) | undefined;
   /** Called when `hasLeader` becomes false. */
   lostLeader?(): void;
 }
@@ -62,6 +55,10 @@ type State =
  * write, and it is always clear whether the cache has reached a given revision.
  * 1. Changes are delivered in revision order, and a revision is never split.
  * 2. `revision` never decreases.
+ *
+ * Like upstream's Cacher, it doesn't notice if etcd is restored from a snapshot. It then waits for
+ * etcd to reach its revision again, and the caches keep what etcd has lost. Only a restore with
+ * `--bump-revision` and `--mark-compacted` makes it list everything again.
  */
 export class Feed {
   private readonly client: FeedClient;
@@ -71,11 +68,6 @@ export class Feed {
   private state: State = { phase: "loading" };
   private waiters: { revision: number; resolve: () => void }[] = [];
   private compacted = false;
-  /**
-   * The latest write that was delivered. As long as etcd has the same history, it has this write
-   * too.
-   */
-  private lastWrite: KeyValue | undefined;
   private lastSyncedMs = 0;
   private leaderlessTimer: Timer | undefined;
   /** When etcd first and last refused the watch for lack of a leader. */
@@ -125,11 +117,6 @@ export class Feed {
     if (state.phase === "watching") state.cancel();
   }
 
-  /** Returns the time since the feed was last confirmed to be in sync with etcd. */
-  get silenceMs(): number {
-    return this.clock.monotonic() - this.lastSyncedMs;
-  }
-
   /**
    * Reads etcd's current revision, and waits until all changes up to it have been delivered.
    * @param wait waits for a revision, and resolves to false or rejects on timeout
@@ -167,52 +154,10 @@ export class Feed {
     return this.state.phase === "stopped";
   }
 
-  /**
-   * Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen
-   * before.
-   * @throws Error if it is
-   */
   private async currentRevision(): Promise<number> {
-    const seen = this.revision;
-    const revision = getRevision(
+    return getRevision(
       await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })),
     );
-
-    if (revision < seen && this.sink.rolledBack) {
-      throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
-    }
-    return revision;
-  }
-
-  /**
-   * Checks that etcd still has the history that was delivered. Its revision is not enough, because
-   * new writes or `--bump-revision` may have raised it since a restore. If the history is
-   * compacted, the watch detects that and triggers a relist.
-   * @throws Error if the history differs, or etcd doesn't respond
-   */
-  private async checkHistory(): Promise<void> {
-    await this.currentRevision();
-    if (!this.lastWrite) return;
-    const { key, value, modRevision } = this.lastWrite;
-    const response = await this.client
-      .range(RangeRequest.create({ key, revision: modRevision }))
-      .catch((error) => {
-        if (!(error instanceof RpcError && error.code === Code.OUT_OF_RANGE)) throw error;
-      });
-    if (!response) return;
-    const [stored] = response.kvs;
-    if (stored?.modRevision === modRevision && stored.value.equals(value)) return;
-    throw this.rollBack(`etcd no longer has the write of ${key} at revision ${modRevision}`);
-  }
-
-  private rollBack(reason: string): Error {
-    if (!this.stopped) {
-      this.stop();
-      this.sink.rolledBack?.(reason);
-    }
-    return apiError("ServiceUnavailable", `etcd was restored from a snapshot: ${reason}`, {
-      retryAfterSeconds: 1,
-    });
   }
 
   private async load(): Promise<void> {
@@ -229,20 +174,15 @@ export class Feed {
       key = Buffer.concat([last.key, EVERYTHING]);
     }
 
-    for (const kv of values) {
-      if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
-    }
     this.sink.load(revision, values);
     this.lastSyncedMs = this.clock.monotonic();
     this.advance(revision);
   }
 
   private async run(): Promise<void> {
-    for (let failures = 0, isFirst = true; !this.stopped; failures++, isFirst = false) {
+    for (let failures = 0; !this.stopped; failures++) {
       const before = this.revision;
       try {
-        // A restore restarts etcd, so it always breaks the watch.
-        if (!isFirst && this.sink.rolledBack) await this.checkHistory();
         if (this.compacted) await this.load();
         this.compacted = false;
         if (!this.stopped) await this.watch();
@@ -312,7 +252,6 @@ export class Feed {
       const { kv } = event;
       if (!kv || kv.modRevision <= this.revision) continue;
       last = kv.modRevision;
-      if (event.type !== Event_EventType.DELETE) this.lastWrite = kv;
       if (!isRegistryKey(kv.key)) continue;
       if (event.type === Event_EventType.DELETE) {
         this.sink.remove(kv.key, kv.modRevision);
@@ -359,7 +298,7 @@ export class Feed {
 
   /** Reads from etcd, unless requests of clients have just done so. */
   private async probe(): Promise<void> {
-    if (this.silenceMs < PROBE_PERIOD_MS / 2) return;
+    if (this.clock.monotonic() - this.lastSyncedMs < PROBE_PERIOD_MS / 2) return;
     // The next check retries after a failure. Requests report it themselves.
     await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch((error) => {
       this.log.debug("etcd probe failed", { error });

@@ -16,8 +16,10 @@ type Used = Pick<
   | "waitForRevision"
   | "flushSoon"
   | "onInterrupted"
-  | "hasLeader"
-  | "requireLeader"
+  | "isReady"
+  | "requireReady"
+  | "isStalled"
+  | "getCacheRevision"
   | "read"
   | "swap"
   | "create"
@@ -56,11 +58,21 @@ export class MemoryStore implements Used {
     this.pendingFlushes.add(flush);
   }
 
-  hasLeader = true;
+  isReady(): boolean {
+    return true;
+  }
 
-  requireLeader(): void {}
+  requireReady(): void {}
 
-  /** Ignores the listener, because this store is never restored. */
+  isStalled(): boolean {
+    return false;
+  }
+
+  getCacheRevision(): number {
+    return this.revision;
+  }
+
+  /** Ignores the listener, because these caches never start over. */
   onInterrupted(): () => void {
     return () => {};
   }
@@ -145,8 +157,7 @@ export class MemoryStore implements Used {
   }
 
   private getRevision(key: string): number {
-    const cache = this.cache(resourceOfKey(key));
-    return cache.unreadableValues.get(key)?.kv.modRevision ?? cache.get(key)?.revision ?? 0;
+    return this.current(key)?.revision ?? 0;
   }
 
   /** Makes all changes or none, like a transaction of etcd. */
