@@ -3,11 +3,10 @@ import { dirname, join } from "node:path";
 import type { NodeLayout } from "@flotilla/cluster-spec";
 import { getNodeAddresses, NODE_PATHS } from "@flotilla/cluster-spec";
 import {
+  createAddonKubeconfigs,
   createCertificates,
   createControlPlaneKubeconfigs,
-  createKubeconfig,
   createKubeletKubeconfig,
-  getLoadBalancerUrl,
   getNodeEndpoint,
   KUBELET_CERTIFICATE,
   listCertificateNames,
@@ -23,9 +22,6 @@ import { makeNodeDirectory } from "@flotilla/supervisor";
 
 /** The first target of `KUBELET_CERTIFICATE`. Upstream's kubelet can only rotate a symlink. */
 const INITIAL_CERTIFICATE = "kubelet-client-initial.pem";
-
-/** The users of the addons that run on every node, by the names of their kubeconfigs. */
-const ADDON_USERS = { "kube-proxy.conf": "system:kube-proxy", "dns.conf": "system:kube-dns" };
 
 /** Returns the paths of all files that `writeNodeCredentials` may write. */
 export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): string[] {
@@ -77,11 +73,7 @@ export function writeNodeCredentials(
     for (const file of createControlPlaneKubeconfigs(input, endpoint)) ensureFiles(layout, [file]);
   }
 
-  // As with kubeadm, addons use the load balancer on control plane nodes too.
-  const addonEndpoint = { ...endpoint, server: getLoadBalancerUrl(spec) };
-  for (const [name, commonName] of Object.entries(ADDON_USERS)) {
-    ensureFiles(layout, [createKubeconfig(input, name, { commonName }, addonEndpoint)]);
-  }
+  for (const file of createAddonKubeconfigs(input)) ensureFiles(layout, [file]);
 
   // With these certificates, a kubelet needs no TLS bootstrapping, so all nodes can start at once.
   const addresses = getNodeAddresses(spec.network, node.address);

@@ -37,13 +37,7 @@ import {
 } from "./ingress.ts";
 import { ADMIN_BINDING, kubeadmConfig, kubeletConfigObjects, ROTATION_BINDING } from "./kubeadm.ts";
 import { describeRegistry, removeRegistryDescription } from "./local-registry.ts";
-import {
-  accessConfig,
-  podNetwork,
-  proxierBinding,
-  serviceAccount,
-  usesServiceAccounts,
-} from "./multi-host.ts";
+import { accessConfig, podNetwork, proxierBinding, serviceAccount } from "./multi-host.ts";
 import {
   type AddonConfig,
   configMap,
@@ -91,7 +85,7 @@ const addon = <T>(type: ResourceType<T>, object: unknown): Addon => [
   object as KubeObject,
 ];
 
-const accountAddons = (_spec: ClusterSpec): Addon[] => [
+const accountAddons = (): Addon[] => [
   addon(ServiceAccounts, serviceAccount("kube-proxy")),
   addon(ServiceAccounts, serviceAccount("kube-dns")),
   addon(ClusterRoleBindings, proxierBinding),
@@ -163,7 +157,6 @@ const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
     addon(ClusterRoleBindings, ADMIN_BINDING),
     ...permissions({
-      hasAccounts: usesServiceAccounts(config.spec),
       hasCloud: config.spec.cloud !== undefined,
     }).map((object) => addon(TYPES[object.kind]!, object)),
     ...["docker", "process", "containerd", "hollow"].map((handler) =>
@@ -172,7 +165,7 @@ const clusterAddons = (config: AddonConfig): Addon[][] => [
     addon(ConfigMaps, corefile()),
     ...(hasProxyConfig(config.spec) ? [addon(ConfigMaps, kubeProxyConfig(config.spec))] : []),
     addon(Services, dnsService(config.spec)),
-    ...(usesServiceAccounts(config.spec) ? accountAddons(config.spec) : []),
+    ...accountAddons(),
     ...(hasNetworkAddon(config.spec) ? podNetworkAccess(config.spec) : []),
   ],
   hasNetworkAddon(config.spec)

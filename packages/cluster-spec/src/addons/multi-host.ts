@@ -13,11 +13,17 @@ const KUBECONFIG = "kubeconfig.conf";
 const VOLUME = "access";
 
 /**
- * Returns whether kube-proxy and DNS use service accounts. A node that has joined with a token has
- * no certificates for them.
+ * Returns whether flotillad writes the kubeconfigs of kube-proxy and DNS on each node. They name the
+ * API servers in the node's own order, and the token of the pod. A node that has joined has none.
  */
-export const usesServiceAccounts = ({ multiHost, blank }: ClusterSpec): boolean =>
-  multiHost !== undefined || blank !== undefined;
+export const hasAddonKubeconfigs = ({ multiHost, blank }: ClusterSpec): boolean =>
+  multiHost === undefined && blank === undefined;
+
+/** The fields of a pod that reads such a kubeconfig as kube-proxy. */
+export const PROXY_ACCOUNT = {
+  serviceAccountName: "kube-proxy",
+  automountServiceAccountToken: true,
+};
 
 export const serviceAccount = (name: string) => ({
   apiVersion: "v1",

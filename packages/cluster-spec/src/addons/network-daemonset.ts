@@ -27,8 +27,8 @@ export function networkDaemon(name: string, pod: object, container: Container): 
         metadata: { labels },
         spec: {
           nodeSelector: { "kubernetes.io/os": "linux" },
-          ...pod,
           automountServiceAccountToken: false,
+          ...pod,
           hostNetwork: true,
           priorityClassName: "system-node-critical",
           affinity: NOT_ON_HOLLOW_NODES,

@@ -20,7 +20,8 @@ import {
   accessConfig,
   accountAccess,
   componentRuntime,
-  usesServiceAccounts,
+  hasAddonKubeconfigs,
+  PROXY_ACCOUNT,
 } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
 
@@ -58,7 +59,7 @@ const PROXY_DIRECTORY = "/var/lib/kube-proxy";
  */
 export const kubeProxyConfig = (spec: ClusterSpec): ConfigMap =>
   configMap("kube-proxy", NAMESPACE, {
-    ...(usesServiceAccounts(spec) && accessConfig("kube-proxy", spec).data),
+    ...(!hasAddonKubeconfigs(spec) && accessConfig("kube-proxy", spec).data),
     "config.conf": stringify({
       apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
       conntrack: { tcpCloseWaitTimeout: null, tcpEstablishedTimeout: null },
@@ -82,7 +83,7 @@ export const hasProxyConfig = (spec: ClusterSpec): boolean =>
 /** Returns how kube-proxy gets its kubeconfig and its ConfigMap. */
 function proxyAccess(config: AddonConfig) {
   const { spec } = config;
-  if (usesServiceAccounts(spec)) return accountAccess("kube-proxy", config);
+  if (!hasAddonKubeconfigs(spec)) return accountAccess("kube-proxy", config);
 
   const name = "kube-proxy";
   const hasFile = hasProxyConfig(spec);
@@ -90,6 +91,7 @@ function proxyAccess(config: AddonConfig) {
     kubeconfig: "/etc/kubernetes/kube-proxy.conf",
     pod: {
       ...componentRuntime(spec),
+      ...PROXY_ACCOUNT,
       ...(hasFile && { volumes: [{ name, configMap: { name } }] }),
     },
     container: hasFile && { volumeMounts: [{ name, mountPath: PROXY_DIRECTORY }] },
@@ -138,7 +140,6 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
 export function dnsDeployment(config: AddonConfig): Deployment {
-  const hasAccount = usesServiceAccounts(config.spec);
   const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
 
   return {
@@ -152,9 +153,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
       template: {
         metadata: { labels: DNS_LABELS },
         spec: {
-          ...(hasAccount
-            ? { serviceAccountName: "kube-dns" }
-            : { automountServiceAccountToken: false }),
+          serviceAccountName: "kube-dns",
           priorityClassName: "system-cluster-critical",
           ...componentRuntime(config.spec),
           dnsPolicy: "Default",
@@ -180,9 +179,9 @@ export function dnsDeployment(config: AddonConfig): Deployment {
               name: "kube-dns",
               image: config.image("kube-dns"),
               args: [
-                hasAccount
-                  ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
-                  : "--kubeconfig=/etc/kubernetes/dns.conf",
+                hasAddonKubeconfigs(config.spec)
+                  ? "--kubeconfig=/etc/kubernetes/dns.conf"
+                  : `--server=https://${urlHost(apiServiceAddress(config.spec))}`,
                 `--domain=${DNS_DOMAIN}`,
                 ...failoverArgs(config.spec, "kube-dns"),
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),

@@ -19,17 +19,13 @@ const user = (name: string) => ({ apiGroup: API_GROUP, kind: "User", name });
 const group = (name: string) => ({ apiGroup: API_GROUP, kind: "Group", name });
 const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SYSTEM });
 
-/**
- * Returns permissions of per-node components beyond upstream's default roles.
- * @param hasAccounts whether kube-proxy and DNS use service accounts rather than client
- *   certificates
- */
-const nodeGrants = (hasAccounts: boolean): Grant[] => [
+/** The permissions of per-node components beyond upstream's default roles. */
+const NODE_GRANTS: Grant[] = [
   {
     // kube-proxy enforces NetworkPolicies. Upstream's role system:node-proxier doesn't include
     // this.
     name: "flotilla:network-policies",
-    subject: hasAccounts ? account("kube-proxy") : user("system:kube-proxy"),
+    subject: account("kube-proxy"),
     rules: [
       { apiGroups: [""], resources: ["pods", "namespaces", "nodes"], verbs: LIST_WATCH },
       { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: LIST_WATCH },
@@ -43,7 +39,7 @@ const nodeGrants = (hasAccounts: boolean): Grant[] => [
   },
   {
     name: "system:coredns",
-    subject: hasAccounts ? account("kube-dns") : user("system:kube-dns"),
+    subject: account("kube-dns"),
     rules: [
       {
         apiGroups: [""],
@@ -246,13 +242,11 @@ const CONTROLLERS: Grant[] = [
 ];
 
 export interface PermissionOptions {
-  /** Whether kube-proxy and DNS use service accounts rather than client certificates. */
-  hasAccounts?: boolean;
   hasCloud?: boolean;
 }
 
-const grants = ({ hasAccounts = false, hasCloud = false }: PermissionOptions): Grant[] => [
-  ...nodeGrants(hasAccounts),
+const grants = ({ hasCloud = false }: PermissionOptions): Grant[] => [
+  ...NODE_GRANTS,
   ...(hasCloud ? CLOUD : []),
   ...INGRESS,
   ...BOOTSTRAP_GRANTS,

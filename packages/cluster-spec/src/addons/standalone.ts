@@ -1,7 +1,7 @@
 // What Flotilla's components have built in, as addons for a distribution that lacks it.
 import type { APIService, Container, DaemonSet, Service } from "@flotilla/api";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
-import { componentRuntime } from "./multi-host.ts";
+import { componentRuntime, PROXY_ACCOUNT } from "./multi-host.ts";
 import { networkDaemon } from "./network-daemonset.ts";
 import type { AddonConfig } from "./objects.ts";
 
@@ -44,14 +44,10 @@ export const createStandaloneDaemonSets = (config: AddonConfig): DaemonSet[] => 
     ],
     readinessProbe: { tcpSocket: { port: METRICS_PORT }, periodSeconds: 5 },
   }),
-  createDaemonSet(
-    config,
-    {},
-    {
-      name: "network-policy",
-      args: [`--kubeconfig=${locateFile("kube-proxy.conf")}`, "--hostname-override=$(NODE_NAME)"],
-    },
-  ),
+  createDaemonSet(config, PROXY_ACCOUNT, {
+    name: "network-policy",
+    args: [`--kubeconfig=${locateFile("kube-proxy.conf")}`, "--hostname-override=$(NODE_NAME)"],
+  }),
 ];
 
 /**

@@ -26,12 +26,7 @@ export const AUDIT_POLICY = stringify({
     { level: "None", users: [HOLLOW_NODES_USER] },
     {
       level: "None",
-      users: [
-        "system:kube-scheduler",
-        "system:kube-controller-manager",
-        "system:kube-proxy",
-        "system:apiserver",
-      ],
+      users: ["system:kube-scheduler", "system:kube-controller-manager", "system:apiserver"],
     },
     {
       level: "None",

@@ -12,6 +12,7 @@ export {
 export { createConfigFiles, createManifests } from "./control-plane.ts";
 export {
   ADMIN,
+  createAddonKubeconfigs,
   createControlPlaneKubeconfigs,
   createKubeconfig,
   createKubeletKubeconfig,

@@ -58,6 +58,21 @@ export function createKubeletKubeconfig(input: PhaseInput): NodeFile {
   });
 }
 
+/**
+ * Creates the kubeconfigs of kube-proxy and DNS. As with kubeadm, they use the tokens of their pods,
+ * and the load balancer on control plane nodes too.
+ */
+export function createAddonKubeconfigs(input: PhaseInput): NodeFile[] {
+  return ["kube-proxy.conf", "dns.conf"].map((name) =>
+    toFile(input, name, {
+      ...getNodeEndpoint(input),
+      server: getLoadBalancerUrl(input.spec),
+      user: "default",
+      credentials: { tokenFile: "/var/run/secrets/kubernetes.io/serviceaccount/token" },
+    }),
+  );
+}
+
 /** Creates a kubeconfig with a new client certificate for this user. */
 export function createKubeconfig(
   input: PhaseInput,
