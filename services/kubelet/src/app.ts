@@ -41,7 +41,7 @@ export async function createKubelet(
   const { server } = config;
   const healthz =
     server.healthzPort > 0
-      ? await startHealthz(server.healthzAddress, server.healthzPort, () => kubelet.healthy())
+      ? await startHealthz(server.healthzAddress, server.healthzPort)
       : undefined;
   const serve = () =>
     startNodeServer(

@@ -84,6 +84,8 @@ export interface KubeletConfig {
   shutdownSteps: readonly ShutdownStep[];
   /** The parent cgroup for containers. "" means the runtime's default. */
   cgroupRoot: string;
+  /** Whether the memory of all pods together is limited. It takes a `cgroupRoot`. */
+  enforcesAllocatable?: boolean;
   /** The cgroup that contains the whole node. Undefined if the node is its host. */
   nodeCgroup?: string | undefined;
   defaultRuntimeHandler: string;

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { EventRecorder } from "@flotilla/client";
 import { RestartDelays } from "./actions/restart-delays.ts";
 import type { KubeletConfig } from "./config.ts";
+import { getPodsCgroup } from "./containers/sandbox-config.ts";
 import { PodCache } from "./cri/pod-cache.ts";
 import type { KubeletDeps } from "./deps.ts";
 import type { Emitters } from "./emitters.ts";
@@ -80,7 +81,7 @@ export function createWorkerDeps(
     restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriodMs),
     starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limitMs),
     logDirectory: config.podLogsDirectory,
-    cgroupRoot: config.cgroupRoot,
+    cgroupRoot: getPodsCgroup(config.cgroupRoot),
     seccompDefault: config.seccompDefault,
     podPidsLimit: config.podPidsLimit,
     defaultRuntimeHandler: config.defaultRuntimeHandler,

@@ -81,7 +81,12 @@ export const KUBELET_FLAGS = {
   "cgroup-root": {
     type: "string",
     default: "",
-    help: "cgroup in which the runtime creates those of pods; empty: the runtime's default",
+    help: "cgroup below which all pods are in the cgroup kubepods; empty: wherever the runtime puts them, without a common limit",
+  },
+  "enforce-node-allocatable": {
+    type: "list",
+    default: ["pods"],
+    help: "pods: limit the memory of all pods together to what isn't reserved, and evict them before that; or none",
   },
   "node-cgroup": {
     type: "string",

@@ -16,7 +16,6 @@ export class Kubelet {
   private readonly deps: KubeletDeps;
   private readonly config: KubeletConfig;
   private readonly shutdown = new AbortController();
-  private runtimeHealthy = false;
 
   constructor(deps: KubeletDeps, config: KubeletConfig) {
     this.deps = deps;
@@ -45,7 +44,7 @@ export class Kubelet {
     void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
 
     const relisted = (healthy: boolean, tookMs: number) => {
-      this.runtimeHealthy = healthy;
+      if (healthy) runtimeWatch.relisted();
       this.deps.metrics?.relisted(tookMs);
     };
     void runPleg(
@@ -56,21 +55,13 @@ export class Kubelet {
       pollPeriodMs,
     );
 
-    const refused = (message: string) => {
-      log.error(message);
-      this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
-    };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
-    void host.watchStaticPods({ clock, log, podCache, onInvalid: refused }, deliver, signal);
+    void host.watchStaticPods({ clock, log, podCache }, deliver, signal);
 
     if (api) startNode({ ...this.deps, api }, this.config, this.components, port, signal);
     void this.components.eviction.run(signal, pollPeriodMs);
     void host.rotateLogs(podCache, signal);
     void runHousekeeping(this.components, signal, pollPeriodMs);
-  }
-
-  healthy(): boolean {
-    return this.runtimeHealthy;
   }
 
   /**

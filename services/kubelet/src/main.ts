@@ -16,7 +16,7 @@ import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { createKubelet } from "./app.ts";
 import { type BootstrapDeps, bootstrap } from "./bootstrap/bootstrap.ts";
 import { loadBootstrapConfig, withRotatedCertificate } from "./bootstrap/credentials.ts";
-import { getExpiry, renewCertificate } from "./bootstrap/renew.ts";
+import { getExpiry, renewCertificate, waitUntilLockedOut } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import type { KubeletConfig } from "./config.ts";
 import { buildKubeletConfig, type KubeletFlags } from "./configuration/from-flags.ts";
@@ -156,9 +156,19 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   // The supervisor restarts the kubelet. Pods keep running in the meantime.
   const restartIf = (renewed: boolean) => renewed && process.kill(process.pid, "SIGTERM");
   if (client && flags["rotate-certificates"]) {
-    const onFailure = kubelet.metrics.observeClientCertificate(
-      getExpiry(kubeconfig?.tls.cert, deps.log),
+    const expiresMs = getExpiry(kubeconfig?.tls.cert, deps.log);
+    const exitIf = (isLockedOut: boolean) => {
+      if (!isLockedOut) return;
+      deps.log.error(
+        "The currently active client certificate has expired and the server is responsive, exiting.",
+      );
+      process.exit(1);
+    };
+    void waitUntilLockedOut(deps, client, { ...certificates, expiresMs }, stopped.signal).then(
+      exitIf,
     );
+
+    const onFailure = kubelet.metrics.observeClientCertificate(expiresMs);
     void renewCertificate({ ...deps, onFailure }, client, certificates, stopped.signal).then(
       restartIf,
     );

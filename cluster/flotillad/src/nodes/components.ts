@@ -186,7 +186,7 @@ function hostDockerArgs(context: NodeContext): string[] {
     `--root-dir=${paths.cri}`,
     `--cni-conf-dir=${paths.cniConf}`,
     `--cni-bin-dir=${context.cniBinDir}`,
-    `--cgroup-parent=${nodeCgroup(layout, node)}`,
+    `--cgroup-parent=${(context.status.dockerCgroupProblem ? nodeCgroup : podsCgroup)(layout, node)}`,
     `--docker-config=${context.registries.dockerConfig}`,
     `--docker-endpoint=${spec.dockerEndpoint}`,
     `--labels=${nodeContainerLabels(context)}`,
@@ -222,14 +222,13 @@ const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
  * in the node's own file system, which the cluster's components require, so those use the process
  * runtime, which may have another socket.
  */
-function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
+function runtimeEndpoints({ spec }: NodeContext): string[] {
   const socket = getPodRuntimeSocket(spec, NODE_PATHS);
   return [
     `--container-runtime-endpoint=unix://${socket}`,
     ...(socket === NODE_PATHS.criSocket
       ? []
       : [`--runtime-handler-endpoints=process=unix://${NODE_PATHS.criSocket}`]),
-    ...(spec.runtime === "containerd" ? [`--cgroup-root=/${podsCgroup(layout, node)}`] : []),
   ];
 }
 
@@ -318,6 +317,10 @@ function kubeletSettings(context: NodeContext, role: Role): string[] {
     ...(context.status.dockerCgroupProblem
       ? []
       : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),
+    // Upstream's kubelet runs without cgroups for pods, and Docker's may be beyond the node's reach.
+    ...(getDistribution(spec).capabilities.ownKubelet && !context.status.dockerCgroupProblem
+      ? [`--cgroup-root=/${nodeCgroup(context.layout, node)}`]
+      : []),
     evictionFlag(context),
     ...imageGcFlags(spec.runtime),
     ...(role === "control-plane"

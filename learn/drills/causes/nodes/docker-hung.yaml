@@ -35,11 +35,11 @@ spec:
       - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and ask the runtime for its containers.
       - The service docker is active, but `docker ps` never returns. An active service only means that its process exists.
     explanation: |
-      The Docker daemon on {{worker}} existed, but responded to nothing. A real one hangs because of a deadlock or a stalled disk; this one had been stopped with SIGSTOP. A service manager doesn't notice that, so nothing restarted it. After 30 seconds without a response, the kubelet reports the node as NotReady. The containers keep running meanwhile, but none can be started or stopped.
+      The Docker daemon on {{worker}} existed, but responded to nothing. A real one hangs because of a deadlock or a stalled disk; this one had been stopped with SIGSTOP. A service manager doesn't notice that, so nothing restarted it. After two minutes without a response, the kubelet reports the node as NotReady. The containers keep running meanwhile, but none can be started or stopped.
   es:
     title: El demonio de Docker del nodo está colgado
     hints:
       - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y pide al runtime sus contenedores.
       - El servicio docker está activo, pero `docker ps` no termina nunca. Que un servicio esté activo solo significa que su proceso existe.
     explanation: |
-      El demonio de Docker de {{worker}} existía, pero no respondía a nada. Uno real se cuelga por un interbloqueo o un disco atascado; este había sido detenido con SIGSTOP. Un gestor de servicios no lo detecta, así que nada lo reinició. Tras 30 segundos sin respuesta, el kubelet informa de que el nodo está en NotReady. Mientras tanto, los contenedores siguen en ejecución, pero no se puede arrancar ni detener ninguno.
+      El demonio de Docker de {{worker}} existía, pero no respondía a nada. Uno real se cuelga por un interbloqueo o un disco atascado; este había sido detenido con SIGSTOP. Un gestor de servicios no lo detecta, así que nada lo reinició. Tras dos minutos sin respuesta, el kubelet informa de que el nodo está en NotReady. Mientras tanto, los contenedores siguen en ejecución, pero no se puede arrancar ni detener ninguno.

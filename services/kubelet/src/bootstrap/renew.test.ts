@@ -3,13 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { CertificateSigningRequests } from "@flotilla/api";
+import { apiError, CertificateSigningRequests } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { createCa, createCsr, signCsr } from "@flotilla/pki";
 import { FakeClock } from "@flotilla/testing";
 import { certificateFile } from "./bootstrap.ts";
-import { renewCertificate } from "./renew.ts";
+import { renewCertificate, waitUntilLockedOut } from "./renew.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -128,4 +128,23 @@ test("a renewal that became due while the host slept begins within a minute", as
   assert.equal(api.all(CertificateSigningRequests).length, 1);
   stop.abort();
   await done;
+});
+
+test("a kubelet gives up five minutes after its certificate has expired, if the server responds", async () => {
+  const clock = new FakeClock();
+  let error: Error = new Error("connection refused");
+  const client = { get: () => Promise.reject(error) };
+  const certificate = { nodeName: "w1", expiresMs: clock.now() };
+
+  let isLockedOut = false;
+  const { signal } = new AbortController();
+  void waitUntilLockedOut({ clock, log: silentLogger }, client, certificate, signal).then(
+    (result) => (isLockedOut = result),
+  );
+  await clock.advanceAsync(HOUR_MS);
+  assert.equal(isLockedOut, false);
+
+  error = apiError("Unauthorized", "Unauthorized");
+  await clock.advanceAsync(60_000);
+  assert.equal(isLockedOut, true);
 });

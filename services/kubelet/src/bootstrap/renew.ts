@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { isApiError, Nodes } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
@@ -12,6 +13,7 @@ const RETRY_BACKOFF = { initialMs: 2_000, maxMs: 32_000, jitter: 0.1 };
  * host sleeps.
  */
 const POLL_INTERVAL_MS = 60_000;
+const MAX_EXPIRED_MS = 300_000;
 
 interface RenewalConfig {
   directory: string;
@@ -66,6 +68,30 @@ export async function renewCertificate(
     await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : backoff.next(use), signal);
   }
 
+  return false;
+}
+
+/**
+ * Resolves to true once the client certificate has been expired for five minutes, and the API server
+ * responds. The kubelet must then exit, so that its next start can bootstrap a new one. Upstream:
+ * pkg/kubelet/certificate/transport.go.
+ */
+export async function waitUntilLockedOut(
+  { clock, log }: { clock: Clock; log: Logger },
+  client: Pick<ApiClient, "get">,
+  { nodeName, expiresMs }: { nodeName: string; expiresMs: number },
+  signal: AbortSignal,
+): Promise<boolean> {
+  while (!signal.aborted) {
+    if (clock.now() > expiresMs + MAX_EXPIRED_MS) {
+      const error = await client.get(Nodes, nodeName, { signal }).catch((error) => error);
+      if (isApiError(error, "Unauthorized")) return true;
+      log.error(
+        "The currently active client certificate has expired, but the server is not responsive. A restart may be necessary to retrieve new initial credentials.",
+      );
+    }
+    await sleep(clock, POLL_INTERVAL_MS, signal);
+  }
   return false;
 }
 

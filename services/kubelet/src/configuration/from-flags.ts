@@ -72,6 +72,7 @@ const nodeSettings = (flags: KubeletFlags) => ({
       soft: flags["eviction-soft"],
       softGracePeriod: flags["eviction-soft-grace-period"],
       minimumReclaim: flags["eviction-minimum-reclaim"],
+      enforcesAllocatable: enforcesAllocatable(flags),
     }),
     pressureTransitionMs: flags["eviction-pressure-transition-period"],
     softGraceSeconds: flags["eviction-max-pod-grace-period"],
@@ -106,10 +107,17 @@ const podSettings = (flags: KubeletFlags) => ({
     periodMs: flags["container-log-monitor-interval"],
   },
   cgroupRoot: flags["cgroup-root"],
+  enforcesAllocatable: enforcesAllocatable(flags),
   nodeCgroup: flags["node-cgroup"] || undefined,
   defaultRuntimeHandler: flags["default-runtime-handler"],
   staticPodRuntimeHandler: flags["static-pod-runtime-handler"],
 });
+
+/** @throws Error for the reservations, which have no cgroups of their own here */
+const enforcesAllocatable = (flags: KubeletFlags): boolean =>
+  flags["enforce-node-allocatable"]
+    .map((value) => parseChoice("enforce-node-allocatable", value, ["pods", "none"] as const))
+    .includes("pods");
 
 const imageSettings = (flags: KubeletFlags) => ({
   serializeImagePulls: flags["serialize-image-pulls"],

@@ -114,3 +114,7 @@ function portMappings(pod: Pod): cri.PortMapping[] {
       hostIp: p.hostIP ?? "",
     }));
 }
+
+/** Returns the cgroup that contains all pods, or "" if the runtime chooses theirs. */
+export const getPodsCgroup = (cgroupRoot: string): string =>
+  cgroupRoot && `${cgroupRoot.replace(/\/+$/, "")}/kubepods`;

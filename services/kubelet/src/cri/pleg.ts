@@ -41,7 +41,7 @@ export async function runPleg(
       for (const uid of await deps.podCache.relist()) changed(uid);
       healthy = true;
     } catch (error) {
-      if (healthy) deps.log.warn("container runtime is not responding", { error });
+      if (healthy) deps.log.error("GenericPLEG: Unable to retrieve pods", { error });
       healthy = false;
     }
     relisted(healthy, deps.clock.monotonic() - startedMs);

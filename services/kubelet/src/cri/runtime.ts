@@ -121,10 +121,10 @@ export function connectRuntime(
   });
 
   return {
-    version: () => call(runtime.version, { version: "v1" }, 5_000),
-    status: () => call(runtime.status, { verbose: false }, 5_000),
+    version: () => call(runtime.version, { version: "v1" }),
+    status: () => call(runtime.status, { verbose: false }),
     daemonProcess: async () => {
-      const { info } = await call(runtime.status, { verbose: true }, 5_000);
+      const { info } = await call(runtime.status, { verbose: true });
       return info.process === undefined ? undefined : (JSON.parse(info.process) as ProcessId);
     },
     runPodSandbox: async (config, runtimeHandler, signal) =>
@@ -180,7 +180,7 @@ export function connectRuntime(
         ? call(
             runtime.execSync,
             { containerId, cmd, timeout: timeoutSeconds },
-            timeoutSeconds * 1000 + 5_000,
+            timeoutSeconds * 1000 + limitMs,
           )
         : start(runtime.execSync, { containerId, cmd, timeout: 0 }),
     exec: async (request) => (await call(runtime.exec, request)).url,

@@ -84,10 +84,10 @@ export class EvictionManager {
         // The other signals must be monitored even while the runtime is down. The next iteration
         // retries.
         images ??= await runtime.imageDirectory().catch(() => undefined);
-        const evicted = await this.synchronize(
-          await stats.observe({ node: rootDirectory, images }),
-        );
-        if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);
+        const observe = () => stats.observe({ node: rootDirectory, images });
+        const evicted = await this.synchronize(await observe(), observe);
+        // The next check follows as soon as they are gone.
+        if (evicted.length > 0 && (await this.waitForPodsCleanup(evicted, signal))) continue;
       } catch (error) {
         log.warn("eviction check failed", { error: formatError(error) });
       }
@@ -95,8 +95,14 @@ export class EvictionManager {
     }
   }
 
-  /** Checks everything once. Returns the pods that are being evicted. */
-  async synchronize(observations: Observations): Promise<Pod[]> {
+  /**
+   * Checks everything once. Returns the pods that are being evicted.
+   * @param observeAgain measures what the removal of images has achieved
+   */
+  async synchronize(
+    observations: Observations,
+    observeAgain = async () => observations,
+  ): Promise<Pod[]> {
     const { thresholds, pressureTransitionMs } = this.settings;
     const evaluation = evaluateThresholds(
       this.state,
@@ -113,7 +119,34 @@ export class EvictionManager {
     const pods = this.deps.workers.running().map((w) => w.allocated);
     const overLimits = await this.localStorageEviction(pods);
     if (overLimits.length > 0 || !evaluation.due[0]) return overLimits;
-    return this.reclaim(evaluation.due[0], observations, pods);
+
+    const [threshold] = evaluation.due;
+    const { condition, resource } = SIGNALS[threshold.signal];
+    this.deps.event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
+    if (condition === "DiskPressure" && (await this.reclaimImages(observeAgain))) return [];
+    return this.reclaim(threshold, observations, pods);
+  }
+
+  /** Removes the unused images, and returns whether that has ended the shortage. */
+  private async reclaimImages(observe: () => Promise<Observations>): Promise<boolean> {
+    const { clock, log } = this.deps.workerDeps;
+    const freedBytes = await this.images.removeUnused().catch((error) => {
+      log.warn("Eviction manager: unexpected error when attempting to reduce resource pressure", {
+        error: formatError(error),
+      });
+      return 0;
+    });
+    if (freedBytes === 0) return false;
+
+    const { thresholds } = this.settings;
+    const { due } = evaluateThresholds(
+      this.state,
+      thresholds,
+      await observe(),
+      clock.monotonic(),
+      0,
+    );
+    return due.length === 0;
   }
 
   /** Evicts pods that have written more than their own limits allow. */
@@ -134,11 +167,7 @@ export class EvictionManager {
     observations: Observations,
     pods: readonly Pod[],
   ): Promise<Pod[]> {
-    const { event } = this.deps;
-    const { condition, resource } = SIGNALS[threshold.signal];
-    event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
-    // The next check determines whether this was enough.
-    if (condition === "DiskPressure" && (await this.images.removeUnused()) > 0) return [];
+    const { resource } = SIGNALS[threshold.signal];
     const [first] = rank(threshold, await this.measure(resource, pods));
     if (!first) return [];
     const message = shortageMessage(threshold, observations.get(threshold.signal)!, first);
@@ -183,10 +212,12 @@ export class EvictionManager {
     return pod;
   }
 
-  private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
+  /** Returns whether the pods have terminated in time. */
+  private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<boolean> {
     const { workerDeps, workers } = this.deps;
     const isTerminating = (pod: Pod) => workers.get(pod.metadata.uid)?.phase.kind === "terminating";
     const polling = { timeoutMs: CLEAN_UP_MS, intervalMs: CLEAN_UP_POLL_MS, signal };
     await waitFor(workerDeps.clock, polling, () => !pods.some(isTerminating));
+    return !pods.some(isTerminating);
   }
 }

@@ -10,8 +10,8 @@ export interface Observation {
 
 export type Observations = ReadonlyMap<Signal, Observation>;
 
-/** The cgroup that contains the whole node, and the node's memory capacity. */
-interface NodeCgroup {
+/** The cgroup of the whole node or of all pods, and the memory that it may use. */
+export interface LimitedCgroup {
   path: string;
   memoryBytes: number;
 }
@@ -22,10 +22,11 @@ interface NodeCgroup {
  */
 export async function observe(
   dirs: { node: string; images?: string },
-  cgroup?: NodeCgroup,
+  { node, pods }: { node?: LimitedCgroup | undefined; pods?: LimitedCgroup | undefined } = {},
 ): Promise<Observations> {
   const found: [Signal, Observation | undefined][] = [
-    ["memory.available", (cgroup && cgroupMemory(cgroup)) ?? hostMemory()],
+    ["memory.available", (node && cgroupMemory(node)) ?? hostMemory()],
+    ["allocatableMemory.available", pods && cgroupMemory(pods)],
     ["pid.available", processes()],
   ];
   for (const [name, dir] of [["nodefs", dirs.node] as const, ["imagefs", dirs.images] as const]) {
@@ -54,10 +55,10 @@ function readProc(path: string): string {
 }
 
 /**
- * Measures the memory of the node's cgroup. As upstream, what is available is the capacity minus
+ * Measures the memory of a cgroup. As upstream, what is available is the capacity minus
  * the working set.
  */
-function cgroupMemory({ path, memoryBytes }: NodeCgroup): Observation | undefined {
+function cgroupMemory({ path, memoryBytes }: LimitedCgroup): Observation | undefined {
   const usage = readUsage(path);
   return (
     usage && { available: Math.max(0, memoryBytes - usage.memoryBytes), capacity: memoryBytes }

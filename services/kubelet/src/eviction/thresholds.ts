@@ -7,6 +7,7 @@ import { parseDuration } from "@flotilla/base";
  */
 export const SIGNALS = {
   "memory.available": { condition: "MemoryPressure", resource: "memory" },
+  "allocatableMemory.available": { condition: "MemoryPressure", resource: "memory" },
   "nodefs.available": { condition: "DiskPressure", resource: "ephemeral-storage" },
   "nodefs.inodesFree": { condition: "DiskPressure", resource: "inodes" },
   "imagefs.available": { condition: "DiskPressure", resource: "ephemeral-storage" },
@@ -35,6 +36,8 @@ export interface EvictionFlags {
   soft: readonly string[];
   softGracePeriod: Readonly<Record<string, string>>;
   minimumReclaim: Readonly<Record<string, string>>;
+  /** Whether the hard threshold for the node's memory also applies to that of all pods. */
+  enforcesAllocatable?: boolean;
 }
 
 /**
@@ -79,10 +82,15 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     return graceMs;
   };
 
-  return [
+  const thresholds = [
     ...flags.hard.map((text) => parse(text, () => 0)),
     ...flags.soft.map((text) => parse(text, softGrace)),
   ].filter((threshold) => threshold !== undefined);
+
+  const ofPods = thresholds
+    .filter(({ signal, graceMs }) => signal === "memory.available" && graceMs === 0)
+    .map((threshold): Threshold => ({ ...threshold, signal: "allocatableMemory.available" }));
+  return flags.enforcesAllocatable ? [...thresholds, ...ofPods] : thresholds;
 }
 
 function parseSignal(name: string): Signal {

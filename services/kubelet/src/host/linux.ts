@@ -2,6 +2,7 @@ import { statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { type BaseDeps, lowestOomScoreAdj } from "@flotilla/process";
 import { restartFaultsIn } from "../actions/container-holds.ts";
+import { describePodsCgroup, limitPods } from "../cgroups/allocatable.ts";
 import { readCgroup } from "../cgroups/cgroup.ts";
 import type { KubeletConfig } from "../config.ts";
 import { runLogRotation } from "../containers/log-rotation.ts";
@@ -50,7 +51,7 @@ export function createLinuxHost(
       ...linuxFiles(rootDirectory, bindMount),
       faultFs: (...args) => faultFs.mount(...args),
     },
-    stats: linuxStats(exec, config.nodeCgroup, resources.memoryBytes),
+    stats: linuxStats({ exec, log }, config, resources.memoryBytes),
     network: new PodNetwork(
       { log, exec },
       {
@@ -86,12 +87,16 @@ export function createLinuxHost(
 }
 
 const linuxStats = (
-  exec: Exec,
-  nodeCgroup: string | undefined,
+  { exec, log }: Pick<LinuxDeps, "exec" | "log">,
+  config: KubeletConfig,
   memoryBytes: number,
 ): HostStats => ({
-  observe: (directories) =>
-    observe(directories, nodeCgroup ? { path: nodeCgroup, memoryBytes } : undefined),
+  observe(directories) {
+    const node = config.nodeCgroup ? { path: config.nodeCgroup, memoryBytes } : undefined;
+    const pods = describePodsCgroup(config, memoryBytes);
+    if (pods) limitPods(pods, log);
+    return observe(directories, { node, pods });
+  },
   cgroup: readCgroup,
   async disk(path) {
     const { blocks, bavail, bsize } = await statfs(path);

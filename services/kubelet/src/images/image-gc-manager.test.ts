@@ -54,10 +54,7 @@ test("new images are kept, and an event reports that this isn't enough", async (
   const t = collector();
   await t.collector.collect(disk(0));
   assert.equal(t.images.size, 3);
-  assert.match(
-    t.events[0]!,
-    /^FreeDiskSpaceFailed: .*Attempted to free 200 bytes, but only found 0 bytes eligible to free\.$/,
-  );
+  assert.match(t.events[0]!, /^FreeDiskSpaceFailed: .*\(100% of 1000 B used\).*\(freed 0 bytes\)/);
 });
 
 test("images unused for longer than the maximum age are removed regardless of disk usage", async () => {

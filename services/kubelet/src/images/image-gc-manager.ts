@@ -83,10 +83,10 @@ export class ImageGCManager {
     );
     const freedBytes = await this.remove(eligible, toFreeBytes);
     if (freedBytes >= toFreeBytes) return;
-    const why = `Attempted to free ${Math.ceil(toFreeBytes)} bytes, but only found ${freedBytes} bytes eligible to free.`;
+    const size = formatSize(capacityBytes);
     this.deps.event(
       "FreeDiskSpaceFailed",
-      `Failed to garbage collect required amount of images. ${why}`,
+      `Insufficient free disk space on the node's image filesystem (${usedPercent}% of ${size} used). Failed to free sufficient space by deleting unused images (freed ${freedBytes} bytes). Investigate disk usage, as it could be used by active images, logs, volumes, or other data.`,
     );
   }
 
@@ -134,7 +134,15 @@ export class ImageGCManager {
       (a, b) => a.record.usedMs - b.record.usedMs || a.record.firstMs - b.record.firstMs,
     )) {
       if (freedBytes >= toFreeBytes) break;
-      await this.deps.runtime.removeImage(image.id);
+      try {
+        await this.deps.runtime.removeImage(image.id);
+      } catch (error) {
+        this.deps.log.warn("could not remove an image", {
+          id: image.id,
+          error: formatError(error),
+        });
+        continue;
+      }
       this.deps.log.info("removed an unused image", {
         image: image.repoTags[0] ?? image.id,
         bytes: image.size,
@@ -143,4 +151,10 @@ export class ImageGCManager {
     }
     return freedBytes;
   }
+}
+
+/** Formats a number of bytes as upstream's event does, such as "9.8 GiB". */
+function formatSize(bytes: number): string {
+  const power = [1, 2, 3, 4].findLast((each) => bytes >= 1024 ** each);
+  return power ? `${(bytes / 1024 ** power).toFixed(1)} ${"KMGT"[power - 1]}iB` : `${bytes} B`;
 }

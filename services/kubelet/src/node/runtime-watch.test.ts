@@ -1,34 +1,45 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@flotilla/base";
+import { silentLogger, sleep } from "@flotilla/base";
 import { StatusResponse, VersionResponse } from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
 import type { Runtime } from "../cri/runtime.ts";
 import { RuntimeWatch } from "./runtime-watch.ts";
 
-test("a runtime that hangs is down after 30 seconds, and ready again once it responds", async (t) => {
+const TIMEOUT_MS = 120_000;
+
+test("a runtime that hangs is down after one timeout, and its PLEG is unhealthy after two", async (t) => {
   const clock = new FakeClock();
-  const response = Promise.withResolvers<StatusResponse>();
-  let status = Promise.resolve(StatusResponse.create());
+  let isHung = false;
+  const respond = async <T>(response: T) => {
+    if (isHung) await sleep(clock, TIMEOUT_MS);
+    if (isHung) throw new Error("deadline exceeded");
+    return response;
+  };
   const runtime: Partial<Runtime> = {
-    version: async () => VersionResponse.create({ runtimeVersion: "1" }),
-    status: () => status,
+    version: () => respond(VersionResponse.create({ runtimeVersion: "1" })),
+    status: () => respond(StatusResponse.create()),
   };
   const watch = new RuntimeWatch({ clock, log: silentLogger, runtime: runtime as Runtime });
   await watch.prime();
 
-  status = response.promise;
+  isHung = true;
   const stop = new AbortController();
   t.after(() => stop.abort());
-  let changes = 0;
-  void watch.run(() => changes++, stop.signal);
+  void watch.run(() => {}, stop.signal);
 
-  await clock.advanceAsync(29_000);
+  await clock.advanceAsync(TIMEOUT_MS - 1000);
   assert.deepEqual(watch.state.problems, []);
-  await clock.advanceAsync(1000);
-  assert.deepEqual([watch.state.problems, changes], [["container runtime is down"], 1]);
+  await clock.advanceAsync(2000);
+  assert.deepEqual(watch.state.problems, ["container runtime is down"]);
+  await clock.advanceAsync(TIMEOUT_MS);
+  assert.deepEqual(watch.state.problems, [
+    "container runtime is down",
+    "PLEG is not healthy: pleg was last seen active 4m0s ago; threshold is 3m0s",
+  ]);
 
-  response.resolve(StatusResponse.create());
-  await clock.advanceAsync(1);
-  assert.deepEqual([watch.state.problems, changes], [[], 2]);
+  isHung = false;
+  watch.relisted();
+  await clock.advanceAsync(TIMEOUT_MS);
+  assert.deepEqual(watch.state.problems, []);
 });

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, formatDuration, type Logger, sleep } from "@flotilla/base";
 import type { RuntimeCondition, RuntimeHandler } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
 
@@ -7,6 +7,10 @@ const WAITING_PERIOD_MS = 200;
 /** The time without a response after which the runtime is considered down, as upstream. */
 const RUNTIME_DOWN_TIMEOUT_MS = 30_000;
 const RUNTIME_IS_DOWN = "container runtime is down";
+/** The time without a complete relist after which the PLEG is unhealthy, as upstream. */
+const PLEG_THRESHOLD_MS = 180_000;
+/** The age in its message changes as often as upstream's node status. */
+const PLEG_AGE_STEP_MS = 10_000;
 
 export interface RuntimeState {
   /** Why the runtime or its network isn't ready. Empty if both are. */
@@ -39,10 +43,17 @@ export class RuntimeWatch {
   };
   private readonly deps: { clock: Clock; log: Logger; runtime: Runtime };
   private respondedMs = Number.NEGATIVE_INFINITY;
+  private relistedMs: number;
   private wakeUp = new AbortController();
 
   constructor(deps: RuntimeWatch["deps"]) {
     this.deps = deps;
+    this.relistedMs = deps.clock.monotonic();
+  }
+
+  /** Records that the PLEG has listed all containers. */
+  relisted(): void {
+    this.relistedMs = this.deps.clock.monotonic();
   }
 
   /**
@@ -73,15 +84,22 @@ export class RuntimeWatch {
 
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
-      // A call to a runtime that hangs only fails after two minutes, but the runtime is down before.
-      const silence = this.deps.clock.setTimeout(
-        () => update({ ...this.state, problems: [RUNTIME_IS_DOWN] }),
-        RUNTIME_DOWN_TIMEOUT_MS,
-      );
-      update(await this.poll().finally(() => silence.cancel()));
+      // A call to a runtime that hangs only fails after two minutes. Until then the node stays
+      // Ready, as it does upstream, whose status updates wait for such a call.
+      const state = await this.poll();
+      const others = state.problems.filter((problem) => !problem.startsWith("PLEG "));
+      update({ ...state, problems: [...others, ...this.checkPleg()] });
       const periodMs = this.state.problems.length === 0 ? readyPeriodMs : WAITING_PERIOD_MS;
       await sleep(this.deps.clock, periodMs, this.wakeUp.signal, signal);
     }
+  }
+
+  private checkPleg(): string[] {
+    const ageMs = this.deps.clock.monotonic() - this.relistedMs;
+    if (ageMs <= PLEG_THRESHOLD_MS) return [];
+    const age = formatDuration(ageMs - (ageMs % PLEG_AGE_STEP_MS));
+    const threshold = formatDuration(PLEG_THRESHOLD_MS);
+    return [`PLEG is not healthy: pleg was last seen active ${age} ago; threshold is ${threshold}`];
   }
 
   private async poll(): Promise<RuntimeState> {

@@ -113,7 +113,8 @@ export class NodeStatusUpdater {
       try {
         return await this.registerNode();
       } catch (error) {
-        log.debug("node not registered", { error: (error as Error).message });
+        const level = client.isClusterStarting ? "debug" : "error";
+        log[level]("Unable to register node with API server", { error: (error as Error).message });
       }
       await sleep(clock, delayMs, signal);
       if (backsOff) delayMs = Math.min(2 * delayMs, MAX_REGISTRATION_BACKOFF_MS);

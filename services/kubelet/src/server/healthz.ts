@@ -3,16 +3,10 @@ import { type Listening, servePages } from "@flotilla/process";
 const PATHS = ["/healthz", "/livez", "/readyz"];
 
 /**
- * Serves /healthz, /livez and /readyz. They respond with "ok", or with status 500 and the problem.
+ * Serves /healthz, /livez and /readyz. As upstream's, they only show that the process responds. The
+ * state of the container runtime is in the node's Ready condition.
  */
-export function startHealthz(
-  address: string,
-  port: number,
-  healthy: () => boolean,
-): Promise<Listening> {
-  return servePages(address, port, async (path) => {
-    if (!PATHS.includes(path)) return undefined;
-    if (healthy()) return { code: 200, body: "ok" };
-    return { code: 500, body: "[-]container runtime is not responding\nhealthz check failed\n" };
-  });
-}
+export const startHealthz = (address: string, port: number): Promise<Listening> =>
+  servePages(address, port, async (path) =>
+    PATHS.includes(path) ? { code: 200, body: "ok" } : undefined,
+  );

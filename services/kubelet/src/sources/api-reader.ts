@@ -42,8 +42,9 @@ export function createApiReader(deps: {
       const names = (pod.spec?.imagePullSecrets ?? [])
         .map((s) => s.name)
         .filter((n) => n !== undefined);
+      // As upstream, the pull is tried without a Secret that can't be read, after a warning event.
       const found = await Promise.all(
-        names.map((name) => objects.secret(pod.metadata.namespace, name)),
+        names.map((name) => objects.secret(pod.metadata.namespace, name).catch(() => undefined)),
       );
       return found.filter((s): s is Secret => s !== undefined);
     },

@@ -80,42 +80,34 @@ test("a manifest that was changed while the kubelet was down takes effect withou
   await again.stop();
 });
 
-test("an invalid manifest or a second one for the same pod is reported and doesn't affect other pods", async () => {
-  const { h, write, runs } = await staticPodNode();
-  write("web.yaml", "old");
-  write("other.yaml", "a", "other");
-  await runs("old");
-
-  writeFileSync(join(h.root, "manifests/web.yaml"), "kind: Pod\n  spec: [");
-  write("other.yaml", "b", "other");
-  write("other.yaml.bak", "a", "other");
-  const secret = { name: "needs", image: "app:v1", envFrom: [{ secretRef: { name: "s" } }] };
-  const needs = { kind: "Pod", metadata: { name: "needs" }, spec: { containers: [secret] } };
-  writeFileSync(join(h.root, "manifests/needs.yaml"), JSON.stringify(needs));
-
-  await runs("b", "other");
-  await runs("old");
-
-  const reported = await eventually("the events", () => {
-    const events = h.events("InvalidStaticPodManifest");
-    return events.length === 3 ? events : undefined;
-  });
-  assert.match(
-    reported.map((e) => e.message).join("\n"),
-    /needs.yaml: couldn't parse as pod\(static pods may not reference secrets/,
+test("a backup overrides its manifest, and an invalid one loses its pod at the next periodic read", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "kubelet-manifests-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const write = (file: string, name: string, container: object) => {
+    const containers = [{ name: "c", ...container }];
+    const pod = { kind: "Pod", metadata: { name }, spec: { containers } };
+    writeFileSync(join(directory, file), JSON.stringify(pod));
+  };
+  const manifests = new ManifestDirectory(
+    { clock: systemClock, log: silentLogger },
+    directory,
+    "m1",
   );
-  assert.match(
-    reported.map((e) => e.message).join("\n"),
-    /web.yaml: couldn't parse as pod.*its pod keeps running unchanged/s,
-  );
-  assert.match(
-    reported.map((e) => e.message).join("\n"),
-    /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/,
-  );
-  await h.stop();
+  const readImages = async (isPeriodic: boolean) =>
+    (await manifests.read({ isPeriodic }))?.map((pod) => pod.spec?.containers[0]?.image);
+
+  write("db.yaml", "db", { image: "db:new" });
+  write("db.yaml.bak", "db", { image: "db:old" });
+  write("needs.yaml", "needs", { image: "needs", envFrom: [{ secretRef: { name: "s" } }] });
+  write("web.yaml", "web", { image: "web" });
+  assert.deepEqual(await readImages(true), ["db:old", "web"]);
+
+  writeFileSync(join(directory, "web.yaml"), "kind: Pod\n  spec: [");
+  assert.deepEqual(await readImages(false), ["db:old", "web"]);
+  assert.deepEqual(await readImages(true), ["db:old"]);
 });
 
-test("static pods stay if their directory or manifest can't be examined, and stop only if it is missing", async (t) => {
+test("static pods stay if their directory can't be examined, and stop if it is missing", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "kubelet-manifests-"));
   t.after(() => rmSync(root, { recursive: true }));
 
@@ -132,7 +124,7 @@ test("static pods stay if their directory or manifest can't be examined, and sto
   );
 
   const manifests = new ManifestDirectory(
-    { clock: systemClock, log: silentLogger, onInvalid() {} },
+    { clock: systemClock, log: silentLogger },
     directory,
     "m1",
   );
@@ -145,9 +137,6 @@ test("static pods stay if their directory or manifest can't be examined, and sto
   };
 
   assert.deepEqual(await names(), ["web-m1"]);
-  breakPath(file);
-  assert.deepEqual(await names(), ["web-m1"]);
-
   breakPath(directory);
   assert.equal(await names(), undefined);
   unlinkSync(directory);

@@ -294,7 +294,9 @@ export class PodWorker {
     });
 
     await this.publishDuring(
-      killPod(this.deps, this.pod, before, phase.graceSeconds),
+      killPod(this.deps, this.pod, before, phase.graceSeconds).catch((cause) => {
+        throw new SyncError("FailedKillPod", `error killing pod: ${formatError(cause)}`, { cause });
+      }),
       phase.failure,
     );
     this.state.actedMs = this.deps.clock.monotonic();

@@ -30,7 +30,8 @@ import {
 import { DrillScripts } from "./scripts.ts";
 
 /** Covers the slowest claim: that a node without a kubelet becomes NotReady. */
-const CLAIM_TIMEOUT_MS = 75_000;
+/** The slowest symptom is a runtime that hangs, which a kubelet reports after two minutes. */
+const CLAIM_TIMEOUT_MS = 150_000;
 
 export interface ProofOptions {
   /** Causes and topics. Empty for all. */

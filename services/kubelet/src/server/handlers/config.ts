@@ -74,6 +74,7 @@ export const configzHandler =
       containerLogMaxFiles: logs.maxFiles,
       containerLogMonitorInterval: duration(logs.periodMs),
       cgroupRoot: config.cgroupRoot,
+      enforceNodeAllocatable: [config.enforcesAllocatable ? "pods" : "none"],
       shutdownGracePeriodByPodPriority: config.shutdownSteps.map(({ priority, periodSeconds }) => ({
         priority,
         shutdownGracePeriodSeconds: periodSeconds,

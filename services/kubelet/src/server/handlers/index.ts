@@ -30,8 +30,8 @@ export function createRoutes(
   const health = new HealthMetrics();
 
   const routes: Route[] = [
-    { methods: READ, path: "/healthz", handler: healthChecks(kubelet, health) },
-    { methods: READ, path: "/healthz/:check", handler: healthChecks(kubelet, health) },
+    { methods: READ, path: "/healthz", handler: healthChecks(health) },
+    { methods: READ, path: "/healthz/:check", handler: healthChecks(health) },
     { methods: READ, path: "/pods", handler: podsHandler(components) },
     { methods: READ, path: "/runningpods", handler: runningPodsHandler(components.workerDeps) },
     { methods: READ, path: "/configz", handler: configzHandler(config) },
@@ -74,16 +74,12 @@ const zPage =
     respond(response, type, body);
   };
 
-/** Serves upstream's health checks. syncloop fails while the container runtime is unresponsive. */
-const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Handler => {
-  const checks = [
-    { name: "ping", check: () => undefined },
-    { name: "log", check: () => undefined },
-    {
-      name: "syncloop",
-      check: () => (kubelet.healthy() ? undefined : "the container runtime is not responding"),
-    },
-  ];
+/**
+ * Serves upstream's health checks. Those detect a blocked log or sync loop, and not the state of the
+ * runtime. Here, either would block the whole process, including this response.
+ */
+const healthChecks = (metrics: HealthMetrics): Handler => {
+  const checks = ["ping", "log", "syncloop"].map((name) => ({ name, check: () => undefined }));
   return async ({ path, query }, response) => {
     const { code, body } = healthPage(path, checks, query, metrics);
     if (code !== 200) throw new HttpError(code, body);
