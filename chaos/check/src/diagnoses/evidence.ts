@@ -76,7 +76,7 @@ export function matchAttempts(
     if (own) attempts.set(endMs, own);
 
     const connection =
-      own ?? attempts.entries().find(([atMs]) => Math.abs(atMs - endMs) <= TOLERANCE_MS)?.[1];
+      own ?? [...attempts].find(([atMs]) => Math.abs(atMs - endMs) <= TOLERANCE_MS)?.[1];
     if (connection) matches.push({ failure, connection });
   }
   return matches;
