@@ -1,4 +1,4 @@
-export { CacheSyncWaiter } from "./cache-sync.ts";
+export { waitForCacheSync } from "./cache-sync.ts";
 export type * from "./client.ts";
 export { withRequestTimeout } from "./client-go.ts";
 export {

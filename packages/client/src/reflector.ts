@@ -117,8 +117,8 @@ export async function reflect<T>(
       const wasOpen = progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS;
       if (wasOpen) backoff.reset("");
 
-      // Unlike an outage, this won't pass by itself, and nothing else may show it.
-      if (isApiError(error) && (error.code === 401 || error.code === 403)) {
+      // Unlike an outage, this may not pass by itself, and nothing else may show it.
+      if (isApiError(error) && error.code !== 410 && error.code !== 503) {
         log.warn("Failed to watch", { resource: type.resource, error: error.message });
       }
 

@@ -73,26 +73,6 @@ test("a manager that loses the lease stops its controllers", async () => {
   assert.deepEqual(steps, ["a started", "a stopped", "no longer leading"]);
 });
 
-test("a controller's health check reports its first unhealthy runnable", async () => {
-  const { create, stop } = setUp();
-  const { manager } = create("a");
-  const fakeRunnable = (fault: string | undefined) => ({
-    stopped: async () => {},
-    fault: () => fault,
-  });
-  manager.add("broken", () => [
-    fakeRunnable(undefined),
-    fakeRunnable("stuck"),
-    fakeRunnable("also stuck"),
-  ]);
-  const running = manager.start();
-  assert.deepEqual(
-    manager.checks().map(({ check }) => check()),
-    [undefined, "stuck"],
-  );
-  await stop(running);
-});
-
 test("stop sends the queued events", async () => {
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);

@@ -29,8 +29,6 @@ export interface ManagerOptions {
 export interface Runnable {
   /** Resolves when it has stopped, after its signal has aborted. */
   stopped(): Promise<void>;
-  /** Returns why it is unhealthy, or undefined if it is healthy. */
-  fault?(): string | undefined;
 }
 
 /** Starts a controller, which must stop when the signal aborts. */
@@ -105,15 +103,11 @@ export class Manager {
 
   /**
    * Returns the health checks: "leaderElection" if there is an election, and one for each running
-   * controller.
+   * controller. As upstream's, those always pass, so a stuck controller isn't restarted.
    */
   checks(): { name: string; check(): string | undefined }[] {
     const { elector } = this;
-    const controllers = this.running.map(({ name, runnables }) => ({
-      name,
-      check: () =>
-        runnables.map((runnable) => runnable.fault?.()).find((fault) => fault !== undefined),
-    }));
+    const controllers = this.running.map(({ name }) => ({ name, check: () => undefined }));
     return elector
       ? [{ name: "leaderElection", check: () => elector.fault() }, ...controllers]
       : controllers;

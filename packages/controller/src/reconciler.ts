@@ -1,6 +1,6 @@
 import { isApiError, isNamespaceTerminating } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { CacheSyncWaiter, type InformerSync } from "@flotilla/client";
+import { type InformerSync, waitForCacheSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
 import { type QueueMetrics, type QueueOptions, WorkQueue } from "./work-queue.ts";
 
@@ -42,10 +42,6 @@ export interface ReconcilerMetrics {
  * the number doubles.
  */
 const REQUEUES_BEFORE_WARNING = 300;
-/**
- * A reconciliation that takes longer than this is stuck, since all its API calls have deadlines.
- */
-const STUCK_MS = 10 * 60_000;
 
 export interface ReconcilerOptions {
   name: string;
@@ -73,16 +69,12 @@ export class Reconciler {
   readonly queue: WorkQueue;
   private readonly deps: ReconcilerDeps;
   private readonly options: ReconcilerOptions;
-  private readonly cacheSync: CacheSyncWaiter;
   private readonly queueMetrics: QueueMetrics | undefined;
   private finished: Promise<void> = Promise.resolve();
-  /** Keys being reconciled, with the time at which that began. */
-  private readonly startedAtMs = new Map<string, number>();
 
   constructor(deps: ReconcilerDeps, options: ReconcilerOptions) {
     this.deps = deps;
     this.options = options;
-    this.cacheSync = new CacheSyncWaiter(deps, options.reads ?? []);
     this.queueMetrics = deps.metrics?.queue(options.name);
     this.queue = new WorkQueue(deps, {
       slowed: (key, times) => this.onThrottled(key, times),
@@ -104,22 +96,6 @@ export class Reconciler {
     );
   }
 
-  /**
-   * Checks the controller's health. Returns an error message, or undefined if every worker makes
-   * progress or is idle.
-   */
-  fault(): string | undefined {
-    const syncError = this.cacheSync.fault();
-    if (syncError) return `${this.options.name}: ${syncError}`;
-    for (const [key, startedAtMs] of this.startedAtMs) {
-      const tookMs = this.deps.clock.monotonic() - startedAtMs;
-      if (tookMs > STUCK_MS) {
-        return `${this.options.name} has been working on ${key} for ${Math.round(tookMs / 1000)} s`;
-      }
-    }
-    return undefined;
-  }
-
   /** Runs the workers until the signal aborts. */
   start(signal: AbortSignal): void {
     signal.addEventListener("abort", () => this.queue.close(), { once: true });
@@ -135,7 +111,7 @@ export class Reconciler {
   }
 
   private async run(signal: AbortSignal): Promise<void> {
-    if (this.options.reads) await this.cacheSync.wait(signal);
+    if (this.options.reads) await waitForCacheSync(this.deps, this.options.reads ?? [], signal);
     if (signal.aborted) return;
     await Promise.all(
       Array.from({ length: this.options.workers ?? 1 }, () => this.runWorker(signal)),
@@ -144,9 +120,7 @@ export class Reconciler {
 
   private async runWorker(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
-      this.startedAtMs.set(key, this.deps.clock.monotonic());
       const result = await this.processKey(key, signal);
-      this.startedAtMs.delete(key);
       this.queue.done(key, result?.cooldownMs);
     }
   }

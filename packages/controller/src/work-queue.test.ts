@@ -147,27 +147,6 @@ test("keys that keep requeueing themselves do not block the event loop and are s
   stop.abort();
 });
 
-test("a worker that never finishes is reported as a fault, an idle one is not", async () => {
-  const clock = new FakeClock();
-  const stop = new AbortController();
-  const reconcile = (key: string) =>
-    key === "hangs" ? new Promise<void>(() => {}) : Promise.resolve();
-  const r = new Reconciler(
-    { clock, random: seededRandom(1), log: silentLogger },
-    { name: "t", workers: 2, reconcile },
-  );
-  r.start(stop.signal);
-  r.queue.add("quick");
-  await clock.advanceAsync(3_600_000);
-  assert.equal(r.fault(), undefined);
-  r.queue.add("hangs");
-  await clock.advanceAsync(599_000);
-  assert.equal(r.fault(), undefined);
-  await clock.advanceAsync(2_000);
-  assert.equal(r.fault(), "t has been working on hangs for 601 s");
-  stop.abort();
-});
-
 test("a stop waits for running workers and starts no further keys", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
@@ -215,17 +194,15 @@ test("a cache that never syncs is reported as a fault", async () => {
   informers.start(stop.signal);
   r.queue.add("a");
   await clock.advanceAsync(119_000);
-  assert.equal(r.fault(), undefined);
+  assert.deepEqual(errors, []);
 
   await clock.advanceAsync(2_000);
-  assert.equal(r.fault(), "t: no list of nodes for 121 s");
-  assert.deepEqual(errors, [{ why: "no list of nodes for 120 s" }]);
+  assert.deepEqual(errors, [{ resources: ["nodes"] }]);
   assert.deepEqual(processed, []);
 
   // The workers still start if the list succeeds later.
   refuse();
   await clock.advanceAsync(2_000);
-  assert.equal(r.fault(), undefined);
   assert.deepEqual(processed, ["a"]);
   stop.abort();
 });

@@ -123,6 +123,9 @@ export function certify(
   env: IssueEnv,
 ): string {
   const ca = parseCa(signer);
+  if (ca.notAfterMs <= env.nowMs) {
+    throw new Error(`the signer has expired: NotAfter=${new Date(ca.notAfterMs).toISOString()}`);
+  }
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
 

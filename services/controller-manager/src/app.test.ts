@@ -26,7 +26,7 @@ test("--controllers accepts names, old names, a minus sign and a star, and rejec
   assert.throws(() => names("nonsense"), /"nonsense" is not in the list of known controllers/);
 });
 
-test("the health check names the controller whose worker hangs", async () => {
+test("as upstream, the health checks pass while a controller's worker hangs", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
@@ -52,13 +52,8 @@ test("the health check names the controller whose worker hangs", async () => {
     manager
       .checks()
       .flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
-  await clock.advanceAsync(500_000);
+  await clock.advanceAsync(700_000);
   assert.deepEqual(failingChecks(), []);
-
-  await clock.advanceAsync(110_000);
-  assert.deepEqual(failingChecks(), [
-    "deployment-controller: deployment has been working on default/a for 610 s",
-  ]);
   stop.abort();
   void done;
 });

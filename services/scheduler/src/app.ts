@@ -1,9 +1,9 @@
 import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
 import {
   type ApiClient,
-  CacheSyncWaiter,
   type EventRecorder,
   type InformerFactory,
+  waitForCacheSync,
 } from "@flotilla/client";
 import type { Registry } from "prom-client";
 import { Cache } from "./cache.ts";
@@ -47,8 +47,8 @@ export interface RunningScheduler {
    * informers must be running.
    */
   lead(signal: AbortSignal): void;
-  /** Returns what blocks scheduling, or undefined if nothing does. The health check uses it. */
-  fault(): string | undefined;
+  /** Resolves when the caches have synced, or the signal has aborted. */
+  waitForCaches(signal: AbortSignal): Promise<void>;
   registry: Registry;
 }
 
@@ -82,7 +82,7 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
   };
 
   const scheduler = new Scheduler(components, deps);
-  const cacheSync = new CacheSyncWaiter(deps, sources.required);
+  const waitForCaches = (signal: AbortSignal) => waitForCacheSync(deps, sources.required, signal);
 
   watchCluster(sources, {
     cache,
@@ -98,11 +98,11 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
 
   return {
     registry: metrics.registry,
-    fault: () => cacheSync.fault() ?? scheduler.fault(),
+    waitForCaches,
     lead(signal) {
       // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have
       // free capacity.
-      void cacheSync.wait(signal).then(() => {
+      void waitForCaches(signal).then(() => {
         if (signal.aborted) return;
         scheduler.start();
         signal.addEventListener("abort", () => scheduler.stop(), { once: true });

@@ -152,11 +152,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const elector = election && new LeaderElector({ ...deps, client }, election);
   const eventLoop = eventLoopCheck(deps.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
-  const checks = () => [
-    eventLoop,
-    ...leaderElection,
-    { name: "scheduling", check: () => scheduler.fault() },
-  ];
+  const checks = () => [eventLoop, ...leaderElection];
 
   const auth = connectDelegatedAuth(clientDeps, flags, "kube-scheduler");
   const port = flags["secure-port"];
@@ -175,7 +171,12 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
         });
 
   informers.start(stopped.signal);
-  const elected = elector && campaign(elector, stopped.signal, (term) => scheduler.lead(term));
+  // As upstream, a scheduler that can't sync its caches leaves the lease to the others.
+  const elected =
+    elector &&
+    scheduler
+      .waitForCaches(stopped.signal)
+      .then(() => campaign(elector, stopped.signal, (term) => scheduler.lead(term)));
   if (!elector) scheduler.lead(stopped.signal);
 
   return {

@@ -327,24 +327,6 @@ test("a node without a required feature is skipped, and resources held during a 
   );
 });
 
-test("binds and lists that never finish are reported as faults", async (t) => {
-  const s = setUp(t);
-  const refuse = s.api.react("list", "csidrivers", () => {
-    throw apiError("Forbidden", "no");
-  });
-  await s.start();
-  await s.pass(121_000);
-  assert.equal(s.fault(), "no list of csidrivers for 121 s");
-  refuse();
-  await s.pass(2_000);
-  assert.equal(s.fault(), undefined);
-  s.node("w1");
-  s.api.createSubresource = () => new Promise(() => {});
-  await s.pod("a");
-  await s.pass(302_000);
-  assert.match(s.fault()!, /^the bind of \S+ has been in flight for 30\d s$/);
-});
-
 test("an idle scheduler doesn't wait for a pod's backoff, but for the condition of the last attempt to be written", async (t) => {
   const s = setUp(t);
   s.node("small", { cpu: "1" });

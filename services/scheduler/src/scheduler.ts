@@ -30,8 +30,6 @@ import { decisionAttributes, podSpan } from "./tracing.ts";
  * requests of others.
  */
 const BINDS_LIMIT = 48;
-/** A bind that takes longer than this is stuck, since all API calls have deadlines. */
-const STUCK_MS = 5 * 60_000;
 /** Maximum number of decisions before the event loop runs again. */
 const BURST = 16;
 
@@ -67,12 +65,11 @@ export class Scheduler {
   private wake: Timer | undefined;
   /** True if `wake` will fire in this turn of the event loop or in the next one. */
   private runScheduled = false;
-  /** In-flight binds, with their start time. */
-  private readonly binds = new Map<string, number>();
+  /** The pods whose binds are in flight. */
+  private readonly binds = new Set<string>();
   private readonly preBinds = new PreBinds();
   private rotation = 0;
-  /** Start time of the in-flight extender call, or undefined if there is none. */
-  private extenderCallSinceMs: number | undefined;
+  private isCallingExtender = false;
   private readonly components: SchedulerComponents;
   private readonly deps: Omit<OutcomeDeps, "recorder">;
 
@@ -97,20 +94,6 @@ export class Scheduler {
     return this.running;
   }
 
-  /** Returns what blocks scheduling, or undefined if nothing does. The health check uses it. */
-  fault(): string | undefined {
-    const nowMs = this.deps.clock.monotonic();
-    for (const [pod, startedMs] of this.binds) {
-      if (nowMs - startedMs > STUCK_MS) {
-        return `the bind of ${pod} has been in flight for ${Math.round((nowMs - startedMs) / 1000)} s`;
-      }
-    }
-    if (this.extenderCallSinceMs !== undefined && nowMs - this.extenderCallSinceMs > STUCK_MS) {
-      return `an extender call has been in flight for ${Math.round((nowMs - this.extenderCallSinceMs) / 1000)} s`;
-    }
-    return undefined;
-  }
-
   /**
    * Schedules a run of the scheduling loop. Must be called whenever a pod may have become
    * schedulable. Frequent calls are cheap.
@@ -127,10 +110,7 @@ export class Scheduler {
     this.runScheduled = false;
     for (
       let i = 0;
-      i < BURST &&
-      this.running &&
-      this.extenderCallSinceMs === undefined &&
-      this.binds.size < BINDS_LIMIT;
+      i < BURST && this.running && !this.isCallingExtender && this.binds.size < BINDS_LIMIT;
       i++
     ) {
       const pod = this.components.queue.pop();
@@ -142,7 +122,7 @@ export class Scheduler {
       }
     }
     // notify() is called when a bind or an extender call completes
-    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT) {
+    if (!this.running || this.isCallingExtender || this.binds.size >= BINDS_LIMIT) {
       return;
     }
     const nextMs = this.components.queue.nextWakeMs();
@@ -233,7 +213,7 @@ export class Scheduler {
   ): Promise<void> {
     const { queue } = this.components;
     const { pod } = cycle;
-    this.extenderCallSinceMs = this.deps.clock.monotonic();
+    this.isCallingExtender = true;
     try {
       const extenderPlugin = await filterAndScoreWithExtenders(
         extenders,
@@ -251,7 +231,7 @@ export class Scheduler {
     } catch (error) {
       await this.failed(pod, (error as Error).message, startedMs);
     } finally {
-      this.extenderCallSinceMs = undefined;
+      this.isCallingExtender = false;
       this.notify();
     }
   }
@@ -330,7 +310,7 @@ export class Scheduler {
       (extender) => extender.preempt && extender.concerns(amounts.requested),
     );
     if (interested.length === 0) return this.preempt(pod, deps, cheapest(candidates));
-    this.extenderCallSinceMs = this.deps.clock.monotonic();
+    this.isCallingExtender = true;
     void processPreemptionWithExtenders(interested, pod, candidates, deps.log)
       .then((agreed) => {
         if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) {
@@ -341,7 +321,7 @@ export class Scheduler {
         deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }),
       )
       .finally(() => {
-        this.extenderCallSinceMs = undefined;
+        this.isCallingExtender = false;
         this.notify();
       });
   }
@@ -404,7 +384,7 @@ export class Scheduler {
 
   private async bind(pod: Pod, nodeName: string, startedMs: number): Promise<void> {
     const { queue, metrics } = this.components;
-    this.binds.set(podKey(pod), this.deps.clock.monotonic());
+    this.binds.add(podKey(pod));
     // The informer may see the binding, and remove the pod from the queue, before the response
     // arrives.
     const history = queue.history(pod);

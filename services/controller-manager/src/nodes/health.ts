@@ -7,11 +7,12 @@ import type { StatusCondition } from "@flotilla/controller";
  * may be skewed.
  */
 export interface Heartbeat {
-  /**
-   * `posted` and `renewed` change with each heartbeat. They are only compared, never interpreted as
-   * times.
-   */
+  /** It changes with each status that the kubelet posts. */
   posted: string;
+  /**
+   * The latest renewTime of the Lease since then. As upstream, an earlier one isn't a heartbeat, so
+   * a node whose clock is set back seems silent until it posts its status.
+   */
   renewed: string;
   seenMs: number;
 }
@@ -47,10 +48,14 @@ export function evaluateNodeHealth(
   // The status Unknown was written by this controller, so it is not a heartbeat.
   const posted =
     ready && ready.status !== "Unknown" ? `${ready.lastHeartbeatTime} ${ready.status}` : "";
-  const renewed = lease?.spec?.renewTime ?? "";
-  const hasChanged = (now: string, then: string) => now !== "" && now !== then;
-  const alive = !before || hasChanged(posted, before.posted) || hasChanged(renewed, before.renewed);
-  const heartbeat = { posted, renewed, seenMs: alive ? time.monotonicMs : before.seenMs };
+  const renewTime = lease?.spec?.renewTime ?? "";
+  const isRenewed = !before || renewTime > before.renewed;
+  const alive = isRenewed || (posted !== "" && posted !== before.posted);
+  const heartbeat = {
+    posted,
+    renewed: isRenewed || posted !== before.posted ? renewTime : before.renewed,
+    seenMs: alive ? time.monotonicMs : before.seenMs,
+  };
   const allowedMs = ready ? grace.monitorMs : grace.startupMs;
   if (time.monotonicMs - heartbeat.seenMs <= allowedMs) {
     return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };

@@ -112,7 +112,7 @@ export function startNodeLifecycleController(
   function recordRenewal({ metadata, spec }: Stored<Lease>): void {
     const heartbeat =
       metadata.namespace === LEASE_NAMESPACE ? heartbeats.get(metadata.name) : undefined;
-    if (!heartbeat || !spec?.renewTime || spec.renewTime === heartbeat.renewed) return;
+    if (!heartbeat || !spec?.renewTime || spec.renewTime <= heartbeat.renewed) return;
     heartbeats.set(metadata.name, {
       ...heartbeat,
       renewed: spec.renewTime,

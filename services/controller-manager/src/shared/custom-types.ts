@@ -1,6 +1,7 @@
 import {
   type CustomResourceDefinition,
   CustomResourceDefinitions,
+  compareVersions,
   isConditionTrue,
   type Stored,
 } from "@flotilla/api";
@@ -26,9 +27,10 @@ export class CustomTypes extends DynamicTypes {
   private changed(crd: Stored<CustomResourceDefinition>): void {
     const established = isConditionTrue(crd.status?.conditions, "Established");
     const { group, names, scope, versions } = crd.spec;
-    const version =
-      versions.find(({ storage, served }) => storage && served) ??
-      versions.find(({ served }) => served);
+    // As upstream, controllers use the preferred version, even if that takes a conversion webhook.
+    const [version] = versions
+      .filter(({ served }) => served)
+      .sort((a, b) => compareVersions(a.name, b.name));
     if (!established || !version) return this.set(crd.metadata.name, undefined);
     const namespaced = scope === "Namespaced";
     this.set(crd.metadata.name, {

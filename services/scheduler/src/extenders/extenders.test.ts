@@ -177,17 +177,6 @@ test("over HTTP: path of the verb, JSON in both directions, errors and timeouts"
   await assert.rejects(connect("slow", "200ms").filter!(pod, []), /timeout|aborted/i);
 });
 
-test("an extender that never responds is reported as a fault, since no other pod is scheduled meanwhile", async (t) => {
-  const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", {
-    filter: () => new Promise(() => {}),
-  });
-  await s.pod("a");
-  await s.pass(299_000);
-  assert.equal(s.fault(), undefined);
-  await s.pass(2_000);
-  assert.equal(s.fault(), "an extender call has been in flight for 301 s");
-});
-
 test("a node that is added while an extender call is in flight is still considered", async (t) => {
   const reply = Promise.withResolvers<void>();
   const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", {

@@ -36,7 +36,6 @@ export function setUp(
     api,
     clock,
     metrics: () => scheduler.registry.metrics(),
-    fault: () => scheduler.fault(),
     lead: (signal: AbortSignal) => scheduler.lead(signal),
     async start(term = stop.signal) {
       informers.start(stop.signal);

@@ -114,7 +114,7 @@ async function connect(
     ]);
   };
 
-  if (!ready.has(bridge)) await setUpBridge(conf, bridge, leases);
+  if (!ready.has(identifySetup(bridge, leases))) await setUpBridge(conf, bridge, leases);
   try {
     await addPair();
   } catch {
@@ -153,6 +153,10 @@ async function connect(
 const getAddressOptions = (address: string): string =>
   getIpFamily(address) === "IPv6" ? "nodad" : "broadcast +";
 
+/** A node that registers again may get another pod CIDR, whose gateway the bridge needs too. */
+const identifySetup = (bridge: string, leases: readonly Lease[]): string =>
+  [bridge, ...leases.map(({ gateway }) => gateway)].join(" ");
+
 async function setUpBridge(
   conf: PluginConf,
   bridge: string,
@@ -176,7 +180,7 @@ async function setUpBridge(
     `link set ${bridge} up`,
   ]);
   for (const family of new Set(gateways.map(getIpFamily))) enableForwarding(family);
-  ready.add(bridge);
+  ready.add(identifySetup(bridge, leases));
 }
 
 const FORWARDING: Record<IpFamily, string> = {
