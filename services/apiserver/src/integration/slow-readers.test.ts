@@ -23,8 +23,9 @@ before(async () => {
   await harness.start(1);
   rest = new Rest(harness);
   const data = { text: randomBytes(75_000).toString("base64") };
-  for (let i = 0; i < COUNT; i++)
+  for (let i = 0; i < COUNT; i++) {
     await rest.call("POST", PATH, { metadata: { name: `c${i}` }, data });
+  }
 
   const read = (name: string) => readFileSync(join(harness.dir, name));
   const tls = { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
