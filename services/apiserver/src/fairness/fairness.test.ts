@@ -196,6 +196,19 @@ test("a request keeps its seats until its response has been sent", async () => {
   assert.equal(level.seatsRunning, 0);
 });
 
+test("wide requests that hang starve the other clients of their level, as upstream", async () => {
+  const { clock, fairness } = setup(600);
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 100; i++) blocking.send("agent", createCall("agent", "/api/v1/pods"));
+  await clock.advanceAsync(100);
+  const level = fairness.levels.get("global-default")!;
+  level.currentLimit = level.seatsRunning + 1;
+
+  blocking.send("neighbor");
+  await clock.advanceAsync(100);
+  assert.equal(count(blocking.started, "neighbor"), 0);
+});
+
 test("a write takes seats for the watches that get its event", () => {
   const estimator = new WorkEstimator(() => undefined);
   const closing = new AbortController();

@@ -15,7 +15,6 @@ import {
   PriorityLevel,
   type Queue,
   type Rejection,
-  type Waiting,
 } from "./priority-level.ts";
 import { ADJUSTMENT_PERIOD_MS, divideSeats } from "./seats.ts";
 import { runUntilSent } from "./until-sent.ts";
@@ -196,7 +195,7 @@ export class FlowController {
       const onAbort = () => rejectWaiting("cancelled");
       const timer = clock.setTimeout(() => rejectWaiting("time-out"), this.getMaxWaitMs(call));
 
-      const waiting: Waiting = {
+      const waiting = level.wait({
         seats,
         work,
         queue,
@@ -208,8 +207,7 @@ export class FlowController {
           stopWaiting();
           resolve({ free, hasWaited: true });
         },
-      };
-      level.wait(waiting);
+      });
       series.count("waiting", 1, seats);
       if (signal.aborted) return onAbort();
       signal.addEventListener("abort", onAbort, { once: true });
@@ -293,7 +291,7 @@ export class FlowController {
     for (const level of this.levels.values()) level.quiescing = true;
     for (const { metadata, spec } of all) {
       const limits = computeLimits(spec, this.config.seats, Math.max(1, shares));
-      const create = () => new PriorityLevel(metadata.name, limits, this.deps.clock.monotonic());
+      const create = () => new PriorityLevel(metadata.name, limits, this.deps.clock);
       getOrInsert(this.levels, metadata.name, create).configure(limits);
     }
     // A level whose configuration was deleted keeps its seats until it has drained.

@@ -1,3 +1,4 @@
+import type { Clock } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import { RetryAfter } from "./retry-after.ts";
 import { Demand, type SeatBounds } from "./seats.ts";
@@ -19,6 +20,8 @@ export interface Waiting {
   seats: number;
   work: Work;
   queue: Queue;
+  /** The level's virtual time at the request's arrival. */
+  arrivedAt: number;
   /** Reported by the debug endpoints, like the three fields below. */
   call: Pick<Call, "info" | "user">;
   schema: string;
@@ -56,8 +59,9 @@ const MAX_SEATS_FRACTION = 0.15;
 
 /**
  * PriorityLevel owns the queues of one level and counts its seats. FlowController decides how many
- * it has. Queues are served by start-time fair queuing: the next request comes from the queue that
- * has used the least.
+ * it has. Queues are served by fair queuing: the next request is the one that would finish first if
+ * all queues had shared the seats equally. A request is only charged for its time when it ends. So
+ * while wide requests hang, the next of their queue stays first, and holds up all others.
  * 1. A queue's requests start in the order of their arrival.
  * 2. `seatsRunning` counts the running requests of all queues, and those that never waited in a
  *    queue.
@@ -80,13 +84,19 @@ export class PriorityLevel {
   dispatched = 0;
   readonly rejected = new Map<Rejection, number>();
   readonly queues = new Map<number, Queue>();
+  private seatsWaiting = 0;
+  /** The seat-seconds that each queue would have got by `syncedMs`, with equal shares. */
   private virtualTime = 0;
+  private syncedMs: number;
+  private readonly clock: Clock;
 
-  constructor(name: string, limits: LevelLimits, nowMs: number) {
+  constructor(name: string, limits: LevelLimits, clock: Clock) {
+    this.clock = clock;
+    this.syncedMs = clock.monotonic();
     this.name = name;
     this.limits = limits;
     this.currentLimit = limits.nominal;
-    this.demand = new Demand(nowMs);
+    this.demand = new Demand(this.syncedMs);
   }
 
   /** Returns the most seats that one request may take, so that each queue of a hand can run one. */
@@ -121,6 +131,8 @@ export class PriorityLevel {
   chooseQueue(flow: string): Queue | undefined {
     const { queuing } = this.limits;
     if (!queuing) return undefined;
+    this.advanceTime();
+
     let best = -1;
     let minLoad = Number.POSITIVE_INFINITY;
     for (const index of deal(flow, queuing.queues, queuing.handSize)) {
@@ -145,18 +157,16 @@ export class PriorityLevel {
     return queue.waiting.length >= (this.limits.queuing?.queueLengthMax ?? 0);
   }
 
-  wait(waiting: Waiting): void {
+  /** Puts a request at the end of its queue. */
+  wait(request: Omit<Waiting, "arrivedAt">): Waiting {
+    const waiting = { ...request, arrivedAt: this.advanceTime() };
     const { queue } = waiting;
-    // An idle queue doesn't accumulate credit, so it starts at the virtual time of the queue that
-    // is served next.
-    const { next } = this;
-    const floor = next ? Math.min(this.virtualTime, next.queue.nextStart) : this.virtualTime;
-    if (queue.waiting.length === 0) {
-      queue.nextStart = Math.max(queue.running > 0 ? queue.nextStart : 0, floor);
-    }
     this.queues.set(queue.index, queue);
     queue.waiting.push(waiting);
     this.waitingCount++;
+    this.seatsWaiting += waiting.seats;
+    dropCredit(queue);
+    return waiting;
   }
 
   /** Takes a request out of its queue. Returns false if it isn't waiting any more. */
@@ -164,8 +174,11 @@ export class PriorityLevel {
     const { queue } = waiting;
     const index = queue.waiting.indexOf(waiting);
     if (index < 0) return false;
+
+    this.advanceTime();
     queue.waiting.splice(index, 1);
     this.waitingCount--;
+    this.seatsWaiting -= waiting.seats;
     this.forgetIdle(queue);
     return true;
   }
@@ -173,15 +186,19 @@ export class PriorityLevel {
   /** Returns the request that is served next. */
   get next(): Waiting | undefined {
     if (this.waitingCount === 0) return undefined;
-    let best: Queue | undefined;
+    let best: { waiting: Waiting; finish: number } | undefined;
     for (const queue of this.queues.values()) {
-      if (queue.waiting.length > 0 && (!best || queue.nextStart < best.nextStart)) best = queue;
+      const [waiting] = queue.waiting;
+      if (!waiting) continue;
+      const finish = queue.nextStart + waiting.seats * ESTIMATE_SECONDS;
+      if (!best || finish < best.finish) best = { waiting, finish };
     }
-    return best?.waiting[0];
+    return best?.waiting;
   }
 
   /** Takes seats for a request, which starts now. The result frees them again. */
   begin(seats: number, queue: Queue | undefined): Done {
+    this.advanceTime();
     this.seatsRunning += seats;
     this.running++;
     this.dispatched++;
@@ -190,19 +207,21 @@ export class PriorityLevel {
       // served longest ago is next.
       this.queues.delete(queue.index);
       this.queues.set(queue.index, queue);
-      queue.nextStart = Math.max(queue.nextStart, this.virtualTime);
       queue.running++;
       queue.seatsRunning += seats;
-      this.virtualTime = queue.nextStart;
       queue.nextStart += seats * ESTIMATE_SECONDS;
+      dropCredit(queue);
     }
+
     return (seconds) => {
+      this.advanceTime();
       this.seatsRunning -= seats;
       this.running--;
       if (!queue) return;
       queue.running--;
       queue.seatsRunning -= seats;
       queue.nextStart += seats * (seconds - ESTIMATE_SECONDS);
+      dropCredit(queue);
       this.forgetIdle(queue);
     };
   }
@@ -211,9 +230,25 @@ export class PriorityLevel {
     this.rejected.set(reason, (this.rejected.get(reason) ?? 0) + 1);
   }
 
+  /** Brings the virtual time up to date. This must precede each change of the queues. */
+  private advanceTime(): number {
+    const nowMs = this.clock.monotonic();
+    if (this.queues.size > 0) {
+      const seats = Math.min(this.seatsRunning + this.seatsWaiting, this.currentLimit);
+      this.virtualTime += (seats * (nowMs - this.syncedMs)) / 1000 / this.queues.size;
+    }
+    this.syncedMs = nowMs;
+    return this.virtualTime;
+  }
+
   private forgetIdle(queue: Queue): void {
     if (queue.waiting.length + queue.running === 0 && this.queues.get(queue.index) === queue) {
       this.queues.delete(queue.index);
     }
   }
+}
+
+/** Keeps a queue from saving up its share, by not letting a request start before its arrival. */
+function dropCredit(queue: Queue): void {
+  queue.nextStart = Math.max(queue.nextStart, queue.waiting[0]?.arrivedAt ?? 0);
 }
