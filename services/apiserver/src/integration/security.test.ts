@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
+import { eventually } from "@flotilla/testing";
 import { expectRejection, expectSuccess, prepareVictim, SECRETS } from "./attacks.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
@@ -75,6 +76,10 @@ describe("attacks on the API server with wrong credentials", () => {
     );
   });
 
+  /** Waits until the server no longer remembers that it has accepted a token. */
+  const waitUntilRejected = (token: string) =>
+    eventually("a 401", async () => (await withToken(token).request(SECRETS)).status === 401);
+
   test("tokens: unknown, forged, expired, for another audience, or of deleted objects", async () => {
     await expectSuccess(
       admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }),
@@ -133,7 +138,7 @@ describe("attacks on the API server with wrong credentials", () => {
     }
 
     await expectSuccess(admin.delete("/api/v1/namespaces/own/serviceaccounts/bot"));
-    await expectRejection(401, withToken(good).request(SECRETS));
+    await waitUntilRejected(good);
   });
 
   test("a token for a pod or a secret becomes invalid when that is deleted, and TokenReview checks audiences", async () => {
@@ -168,6 +173,6 @@ describe("attacks on the API server with wrong credentials", () => {
     );
 
     await expectSuccess(admin.delete(`${own}/secrets/bound`));
-    await expectRejection(401, withToken(token).request(SECRETS));
+    await waitUntilRejected(token);
   });
 });

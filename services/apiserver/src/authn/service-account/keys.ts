@@ -8,14 +8,21 @@ export interface TokenKey {
   algorithm: string;
 }
 
+const PEM_BLOCK = /-----BEGIN ([A-Z ]*(?:KEY|CERTIFICATE))-----[\s\S]*?-----END \1-----/g;
+
 /**
- * Loads a key that verifies tokens.
- * @param pem a public key, a private key or a certificate
+ * Loads the keys that verify tokens. During a rotation, a file has both the old and the new one.
+ * @param pem public keys, private keys or certificates
+ * @throws Error if there is none, or one is invalid
  */
-export const verifyingKey = (pem: string): TokenKey => tokenKey(createPublicKey(pem));
+export function verifyingKeys(pem: string): TokenKey[] {
+  const blocks = pem.match(PEM_BLOCK);
+  if (!blocks) throw new Error("data does not contain any valid RSA or ECDSA public keys");
+  return blocks.map((block) => tokenKey(createPublicKey(block)));
+}
 
 export const signingKey = (pem: string): TokenKey => ({
-  ...verifyingKey(pem),
+  ...tokenKey(createPublicKey(pem)),
   key: createPrivateKey(pem),
 });
 

@@ -6,7 +6,7 @@ import type { EtcdStore } from "../../storage/etcd-store.ts";
 import type { AuthenticationOutput, TokenAuthenticator } from "../authenticator.ts";
 import { boundUser } from "./bound.ts";
 import { buildClaims, type Claims, LEGACY_ISSUER, type TokenSpec } from "./claims.ts";
-import { signingKey, type TokenKey, verifyingKey } from "./keys.ts";
+import { signingKey, type TokenKey, verifyingKeys } from "./keys.ts";
 import { acceptLegacy, findLegacy } from "./legacy.ts";
 import type { TokenMetrics } from "./metrics.ts";
 
@@ -50,11 +50,9 @@ export class ServiceAccountTokens {
 
   constructor(deps: TokenDeps, { verify, sign, issuers, audiences }: ServiceAccountKeys) {
     this.deps = deps;
-    this.keys = verify.map(verifyingKey);
+    // As upstream, a signing key that isn't among the given ones issues tokens that are rejected.
+    this.keys = (verify.length > 0 || sign === undefined ? verify : [sign]).flatMap(verifyingKeys);
     this.signer = sign === undefined ? undefined : signingKey(sign);
-    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) {
-      this.keys.push(verifyingKey(sign));
-    }
     this.issuers = issuers;
     this.issuer = issuers[0]!;
     this.audiences = audiences;
