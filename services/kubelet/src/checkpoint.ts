@@ -17,17 +17,18 @@ export class Checkpoint<T> {
   }
 
   /**
-   * Loads the saved state. Returns undefined if the file doesn't exist or is corrupt.
-   * @throws Error if it can't be read
+   * Loads the saved state. Returns undefined if the file doesn't exist.
+   * @param ifCorrupt "ignore" treats a corrupt file as missing
+   * @throws Error if it can't be read, or is corrupt
    */
-  load(): T | undefined {
+  load(ifCorrupt: "ignore" | "fail" = "ignore"): T | undefined {
     const text = unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(this.path, "utf8"));
     if (text === undefined) return undefined;
     try {
       return readJson(text) as T;
-    } catch {
-      // A retry can't recover the contents, and the kubelet must still be able to start.
-      return undefined;
+    } catch (cause) {
+      if (ifCorrupt === "ignore") return undefined;
+      throw new Error(`failed to get checkpoint ${this.path}: checkpoint is corrupted`, { cause });
     }
   }
 

@@ -223,7 +223,8 @@ export class CsiVolumes {
     );
     if (!names) return;
     for (const name of names) {
-      const data = this.record(uid, name).load();
+      // As upstream, the pod stays if it is unknown which driver must unpublish its volume.
+      const data = this.record(uid, name).load("fail");
       if (!data) continue;
       await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () =>
         this.release(uid, name, data),

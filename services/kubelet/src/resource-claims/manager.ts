@@ -65,7 +65,8 @@ export class DraManager {
     this.nodeName = nodeName;
     this.deviceHealth = new DeviceHealth(deps.clock);
     this.file = new Checkpoint(join(root, CHECKPOINT));
-    this.claims = new Map((this.file.load() ?? []).map((claim) => [claim.uid, claim]));
+    // As upstream, the kubelet doesn't start without knowing which claims are prepared.
+    this.claims = new Map((this.file.load("fail") ?? []).map((claim) => [claim.uid, claim]));
   }
 
   async onRegistered(name: string, socket: string, versions: readonly string[]): Promise<void> {
