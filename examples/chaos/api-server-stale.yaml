@@ -1,6 +1,5 @@
 # An API server receives no watch events for ten seconds. Clients that accept stale data get it, as "staleness" shows. Reads that
-# require the latest state fail there instead, and watches deliver every change later. With a single API server, the longest gap is as
-# long as the fault.
+# require the latest state come from etcd, and watches deliver every change later.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:

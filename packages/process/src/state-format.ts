@@ -6,7 +6,7 @@ import { readOptionalJson } from "./optional-json.ts";
  * multi-host clusters. Increase it with every change that makes existing state unusable. Flotilla
  * doesn't convert between formats.
  */
-export const STATE_FORMAT = 3;
+export const STATE_FORMAT = 4;
 
 /** Thrown when state on disk has a format that this version of Flotilla can't read. */
 export class StateFormatError extends Error {

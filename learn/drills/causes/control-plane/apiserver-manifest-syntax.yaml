@@ -45,11 +45,11 @@ spec:
       - "`crictl ps` shows no API server, not even one that keeps crashing. Which component should create it, and what does that one log?"
       - "`journalctl -u kubelet | grep -i manifest` names a file and a line. Look at the indentation around it."
     explanation: |
-      The line with `{{misalignedKey}}` was indented by one space too many, so the kubelet couldn't parse the manifest and ran no pod for it. Without a container there is no container log: the error is in the kubelet's. Flotilla's kubelet keeps the last valid version of a manifest until it restarts, which it had done here.
+      The line with `{{misalignedKey}}` was indented by one space too many, so the kubelet couldn't parse the manifest and ran no pod for it. Without a container there is no container log: the error is in the kubelet's.
   es:
     title: El manifiesto del servidor de la API no es YAML válido
     hints:
       - "`crictl ps` no muestra ningún servidor de la API, ni siquiera uno que falle una y otra vez. ¿Qué componente debería crearlo, y qué dice su log?"
       - "`journalctl -u kubelet | grep -i manifest` nombra un archivo y una línea. Mira la sangría a su alrededor."
     explanation: |
-      La línea de `{{misalignedKey}}` tenía un espacio de sangría de más, así que el kubelet no podía interpretar el manifiesto y no ejecutaba su pod. Sin contenedor no hay log de contenedor: el error está en el del kubelet. El kubelet de Flotilla conserva la última versión válida de un manifiesto hasta que se reinicia, y aquí se había reiniciado.
+      La línea de `{{misalignedKey}}` tenía un espacio de sangría de más, así que el kubelet no podía interpretar el manifiesto y no ejecutaba su pod. Sin contenedor no hay log de contenedor: el error está en el del kubelet.

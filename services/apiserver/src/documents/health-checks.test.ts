@@ -25,6 +25,9 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   assert.deepEqual([getCode("/readyz"), getCode("/livez")], [200, 200]);
   cache.isSynced = false;
   assert.deepEqual([getCode("/readyz"), getCode("/livez")], [500, 200]);
+  cache.isSynced = true;
+  Object.assign(store, { staleness: "no response" });
+  assert.deepEqual([getCode("/readyz"), getCode("/livez")], [500, 200]);
   store.ready = false;
   assert.deepEqual([getCode("/livez"), getCode("/livez", "exclude=etcd")], [500, 200]);
 });

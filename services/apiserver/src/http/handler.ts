@@ -96,6 +96,7 @@ export class HttpHandler {
       disconnection.signalDisconnect();
     });
     response.on("error", () => {});
+    if (response.socket === null) closeWithConnection(request, response);
 
     const call = createHttpCall(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
@@ -252,6 +253,7 @@ export class HttpHandler {
     if (response.headersSent) {
       // Over HTTP/2, a reset without an error would wait for the unsent data.
       response.destroy(new Error("the response wasn't sent within the timeout"));
+      disconnection.signalDisconnect();
       return;
     }
     const { status } = apiError(
@@ -298,6 +300,16 @@ export class HttpHandler {
       response.setHeader("Connection", "close");
     }
   }
+}
+
+/**
+ * Closes a pipelined response of HTTP/1.1 if its connection ends while it waits for its turn. Node.js
+ * doesn't, so it would keep its seats forever.
+ */
+function closeWithConnection({ socket }: IncomingMessage, response: ServerResponse): void {
+  const close = () => response.emit("close");
+  socket.setMaxListeners(0).once("close", close);
+  response.once("socket", () => socket.off("close", close));
 }
 
 /** Maximum number of body bytes drained after an early response, as in Go's HTTP server. */

@@ -36,7 +36,7 @@ export interface WatchWriterOptions {
   includeObject: string | null;
   now: () => number;
   headers?: Record<string, string | string[]>;
-  /** Called when the client has read the initial events, or all but a buffer's worth. */
+  /** Called when the client has read the initial events, or all but a buffer's worth, or the watch ends. */
   onInitialized?: () => void;
 }
 
@@ -140,6 +140,7 @@ class ResponseSink implements WatchSink {
   end(): void {
     this.flush();
     this.response.end();
+    this.options.onInitialized?.();
   }
 
   private send(type: string, object: object): void {

@@ -6,6 +6,7 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { after, before, test } from "node:test";
+import { connect as connectTls } from "node:tls";
 import { createGunzip } from "node:zlib";
 import { eventually } from "@flotilla/testing";
 import { Harness } from "./harness.ts";
@@ -19,6 +20,11 @@ const harness = new Harness();
 let rest: Rest;
 let session: ClientHttp2Session;
 
+function readCredentials() {
+  const read = (name: string) => readFileSync(join(harness.dir, name));
+  return { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
+}
+
 before(async () => {
   await harness.start(1);
   rest = new Rest(harness);
@@ -27,9 +33,7 @@ before(async () => {
     await rest.call("POST", PATH, { metadata: { name: `c${i}` }, data });
   }
 
-  const read = (name: string) => readFileSync(join(harness.dir, name));
-  const tls = { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
-  session = connect(`https://127.0.0.1:${harness.port(0)}`, tls);
+  session = connect(`https://127.0.0.1:${harness.port(0)}`, readCredentials());
 });
 
 after(() => {
@@ -75,3 +79,14 @@ for (const accept of ["application/json", "application/yaml"]) {
     await waitUntilFree();
   });
 }
+
+test("pipelined requests give up their seats when their connection ends", async () => {
+  const socket = connectTls({ host: "127.0.0.1", port: harness.port(0), ...readCredentials() });
+  // The first response never ends, so the others never get their turn.
+  const paths = [`${PATH}?watch=1`, PATH, PATH, "/version"];
+  socket.resume().write(paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`).join(""));
+  await eventually("taken seats", async () => (await countSeats()) === 21);
+
+  socket.destroy();
+  await waitUntilFree();
+});

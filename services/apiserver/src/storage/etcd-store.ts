@@ -30,6 +30,11 @@ export const MAX_REVISION_WAIT_MS = 3_000;
 /** Retry-After grows exponentially at this rate per second while a cache isn't ready. */
 const RETRY_GROWTH = 0.06;
 const MAX_RETRY_SECONDS = 30;
+/**
+ * The feed probes etcd every two seconds. After this long without success, the server reports that
+ * it isn't ready.
+ */
+const MAX_SILENCE_MS = 15_000;
 /** Upstream's shutdown ends at least this many watches per second. */
 const MIN_WATCH_TERMINATION_RATE = 200;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
@@ -170,6 +175,14 @@ export class EtcdStore {
       (error: Error) => error.message,
     );
     return raceTimeout(this.clock, timeoutMs, read, () => "context deadline exceeded");
+  }
+
+  /** Returns why the caches get no changes, or undefined if they do. It only affects /readyz. */
+  get staleness(): string | undefined {
+    const { silenceMs } = this.feed;
+    return silenceMs > MAX_SILENCE_MS
+      ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`
+      : undefined;
   }
 
   /** Returns whether every cache can read its objects. */

@@ -43,3 +43,18 @@ test("a runtime that hangs is down after one timeout, and its PLEG is unhealthy 
   await clock.advanceAsync(TIMEOUT_MS);
   assert.deepEqual(watch.state.problems, []);
 });
+
+test("a node that only polls once an hour has a healthy PLEG", async (t) => {
+  const clock = new FakeClock();
+  const runtime: Partial<Runtime> = {
+    version: async () => VersionResponse.create({ runtimeVersion: "1" }),
+    status: async () => StatusResponse.create(),
+  };
+  const watch = new RuntimeWatch({ clock, log: silentLogger, runtime: runtime as Runtime });
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  void watch.run(() => {}, stop.signal, 3_600_000);
+
+  await clock.advanceAsync(3_601_000);
+  assert.deepEqual(watch.state.problems, []);
+});

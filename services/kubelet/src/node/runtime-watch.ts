@@ -88,15 +88,16 @@ export class RuntimeWatch {
       // Ready, as it does upstream, whose status updates wait for such a call.
       const state = await this.poll();
       const others = state.problems.filter((problem) => !problem.startsWith("PLEG "));
-      update({ ...state, problems: [...others, ...this.checkPleg()] });
+      update({ ...state, problems: [...others, ...this.checkPleg(readyPeriodMs)] });
       const periodMs = this.state.problems.length === 0 ? readyPeriodMs : WAITING_PERIOD_MS;
       await sleep(this.deps.clock, periodMs, this.wakeUp.signal, signal);
     }
   }
 
-  private checkPleg(): string[] {
+  /** @param periodMs how rarely the node polls. On a hollow node, so does the PLEG */
+  private checkPleg(periodMs: number): string[] {
     const ageMs = this.deps.clock.monotonic() - this.relistedMs;
-    if (ageMs <= PLEG_THRESHOLD_MS) return [];
+    if (ageMs <= Math.max(PLEG_THRESHOLD_MS, 2 * periodMs)) return [];
     const age = formatDuration(ageMs - (ageMs % PLEG_AGE_STEP_MS));
     const threshold = formatDuration(PLEG_THRESHOLD_MS);
     return [`PLEG is not healthy: pleg was last seen active ${age} ago; threshold is ${threshold}`];

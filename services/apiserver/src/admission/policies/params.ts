@@ -90,6 +90,9 @@ async function find(
   namespace: string,
 ): Promise<KubeObject[]> {
   const cache = getCache({ store }, definition);
+  if (!cache.isSynced) {
+    throw new Error(`paramKind kind \`${definition.kind}\` not yet synced to use for admission`);
+  }
   if (name) {
     const entry = cache.get(getStorageKey(definition, namespace, name));
     return Array.from(

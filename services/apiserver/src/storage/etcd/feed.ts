@@ -117,6 +117,11 @@ export class Feed {
     if (state.phase === "watching") state.cancel();
   }
 
+  /** Returns the time since the feed was last confirmed to be in sync with etcd. */
+  get silenceMs(): number {
+    return this.clock.monotonic() - this.lastSyncedMs;
+  }
+
   /**
    * Reads etcd's current revision, and waits until all changes up to it have been delivered.
    * @param wait waits for a revision, and resolves to false or rejects on timeout
@@ -298,7 +303,7 @@ export class Feed {
 
   /** Reads from etcd, unless requests of clients have just done so. */
   private async probe(): Promise<void> {
-    if (this.clock.monotonic() - this.lastSyncedMs < PROBE_PERIOD_MS / 2) return;
+    if (this.silenceMs < PROBE_PERIOD_MS / 2) return;
     // The next check retries after a failure. Requests report it themselves.
     await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch((error) => {
       this.log.debug("etcd probe failed", { error });
