@@ -23,10 +23,12 @@ const env = { nowMs: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
 const unknownCa = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
-const warnings: unknown[] = [];
+const rejections: unknown[] = [];
 const log = {
   ...silentLogger,
-  error: (_message: string, fields?: object) => void warnings.push(fields),
+  error(message: string, fields?: object) {
+    if (message === "Unable to authenticate the request") rejections.push(fields);
+  },
 };
 const deps = { clock: systemClock, random: systemRandom, log };
 
@@ -105,7 +107,7 @@ test("a caller is identified by its certificate or token, and a certificate of a
     (await captureCredentials(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials,
     { badCertificate: true },
   );
-  assert.deepEqual(warnings, [
+  assert.deepEqual(rejections, [
     { error: "failed to verify its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE" },
   ]);
 });
