@@ -31,7 +31,11 @@ export function healthChecks(
     // this response.
     { name: "log", on: ALL, check: () => undefined },
     { name: "etcd", on: ALL, ...createEtcdCheck(clock, store) },
-    { name: "etcd-readiness", on: ["readyz"], ...createEtcdCheck(clock, store, () => store.staleness) },
+    {
+      name: "etcd-readiness",
+      on: ["readyz"],
+      ...createEtcdCheck(clock, store, () => store.staleness),
+    },
     {
       name: "informer-sync",
       on: ["readyz"],
@@ -55,7 +59,11 @@ export function healthChecks(
  * Creates a health check of etcd. As upstream, each check reads from etcd by itself, at most twice
  * per timeout. In between, it reports the result of its newest read.
  */
-function createEtcdCheck(clock: Clock, store: EtcdStore, checkMore?: () => string | undefined): Pick<HealthCheck, "probe" | "check"> {
+function createEtcdCheck(
+  clock: Clock,
+  store: EtcdStore,
+  checkMore?: () => string | undefined,
+): Pick<HealthCheck, "probe" | "check"> {
   let probedMs = Number.NEGATIVE_INFINITY;
   let last: { startedMs: number; error?: string | undefined } = { startedMs: probedMs };
 
