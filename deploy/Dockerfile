@@ -16,7 +16,7 @@
 # `docker compose up` builds this image where there is none yet. NODE_IMAGE and BASE_IMAGE may name copies of the same images in another
 # registry, and KUBECTL_URL and HELM_URL copies of their downloads. `npm test -- --suite image` builds it without Docker Hub.
 # If the clone has a file company-ca.pem, the build and the cluster trust its certificates.
-ARG NODE_IMAGE=node:24-trixie-slim
+ARG NODE_IMAGE=node:26-trixie-slim
 ARG BASE_IMAGE=debian:trixie-slim
 
 # When these images can't be pulled: `npm run build -- image` makes Flotilla's image without them.
@@ -67,7 +67,7 @@ FROM ${BASE_IMAGE}
 # Small tools such as vi and wget come from busybox. Its directory is last on the PATH, so it shadows nothing.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-    busybox ca-certificates catatonit containernetworking-plugins crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping netbase nftables libcap2-bin libfuse3-4 procps redis-server slirp4netns util-linux \
+    busybox ca-certificates catatonit containernetworking-plugins crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping netbase nftables libatomic1 libcap2-bin libfuse3-4 procps redis-server slirp4netns util-linux \
     docker.io docker-buildx docker-cli docker-compose \
     bash-completion bindfs fuse3 git jq less nano strace sudo \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \

@@ -1,7 +1,7 @@
 // @ts-check
 // Usage: node tools/run.mjs SCRIPT [ARGUMENT...]. Installs the npm packages if necessary, then runs
 // a script with the pinned Node.js. This file runs before anything is installed, possibly on
-// Node.js 20, so it is JavaScript and imports no packages.
+// an older Node.js, so it is JavaScript and imports no packages.
 import { spawnSync } from "node:child_process";
 import { existsSync, statSync, utimesSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";

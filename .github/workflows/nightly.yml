@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - id: list
         run: node -p '"suites=" + JSON.stringify(Object.keys(require("./tools/test/suites.ts").SUITES))' >> "$GITHUB_OUTPUT"
   suite:

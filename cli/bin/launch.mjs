@@ -1,6 +1,6 @@
 // @ts-check
 // Runs a component's bundle with the Node.js version that Flotilla installs, so that `npx flotilla`
-// also works on a host with Node.js 20. This file must not import any packages.
+// also works on a host with an older Node.js. This file must not import any packages.
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";

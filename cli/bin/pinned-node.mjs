@@ -1,6 +1,6 @@
 // @ts-check
 // Finds and runs the Node.js version that Flotilla pins. This file runs on the host's Node.js,
-// which may be version 20, and possibly before anything is installed, so it must not import any
+// which may be an older one, and possibly before anything is installed, so it must not import any
 // packages.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,7 +10,7 @@ import net from "node:net";
 import { constants } from "node:os";
 import { join } from "node:path";
 
-const REQUIRED_MAJOR = 24;
+const REQUIRED_MAJOR = 26;
 
 /**
  * Returns the binary from this host's platform package of Node.js. These packages are optional

@@ -1,7 +1,7 @@
 # A job of GitLab CI with a cluster of its own: copy it into .gitlab-ci.yml.
 # The runner needs `privileged = true` (in config.toml, below [runners.docker]), as for Docker in Docker.
 integration-tests:
-  image: node:24-bookworm
+  image: node:26-bookworm
   variables:
     KUBECONFIG: $CI_PROJECT_DIR/.cluster/kubeconfig
     FLOTILLA_HOME: /var/lib/flotilla

@@ -387,7 +387,7 @@ test("workspaces do not depend on each other in a cycle", () => {
     ]),
   );
   // A topological sort: what can't be removed is part of a cycle, or depends on one.
-  for (let size = 0; size !== remaining.size; ) {
+  for (let size = 0; size !== remaining.size;) {
     size = remaining.size;
     for (const [name, allowed] of remaining) {
       if (!allowed.some((other) => remaining.has(other))) remaining.delete(name);

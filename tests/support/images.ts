@@ -76,7 +76,7 @@ export async function buildBusybox(): Promise<void> {
 
 /**
  * Writes an archive as `docker save` does, in which this Node.js and its libraries stand in for
- * node:24-alpine. Resolves to its path.
+ * node:26-alpine. Resolves to its path.
  */
 export async function saveNodeImage(parent: string): Promise<string> {
   const dir = mkdtempSync(join(parent, "flotilla-node-"));
@@ -96,7 +96,7 @@ export async function saveNodeImage(parent: string): Promise<string> {
       diff_ids: [`sha256:${hash("sha256", readFileSync(join(dir, "layer.tar")))}`],
     },
   };
-  const manifest = [{ Config: "config.json", RepoTags: ["node:24-alpine"], Layers: ["layer.tar"] }];
+  const manifest = [{ Config: "config.json", RepoTags: ["node:26-alpine"], Layers: ["layer.tar"] }];
   writeFileSync(join(dir, "config.json"), JSON.stringify(config));
   writeFileSync(join(dir, "manifest.json"), JSON.stringify(manifest));
   await ok("tar", ["-cf", "image.tar", "manifest.json", "config.json", "layer.tar"], { cwd: dir });

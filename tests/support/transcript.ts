@@ -32,7 +32,7 @@ export function readTranscript(path: string): Step[] {
   const lines = readFileSync(path, "utf8").split("\n");
   let comment: string[] = [];
 
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     if (!lines[at]!.startsWith("$ ")) {
       comment.push(lines[at++]!);
       continue;

@@ -222,7 +222,7 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     define: { "import.meta.url": "__url", ...(built && { BUILT_FROM: JSON.stringify(built) }) },
     outdir: DIST,
     platform: "node",
-    target: "node24",
+    target: "node26",
     sourcemap: "linked",
     sourcesContent: false, // the sources are next to dist/
     minifySyntax: true,

@@ -34,7 +34,7 @@ const OPTIONS: BuildOptions = {
   outdir: "/assets",
   format: "esm",
   platform: "browser",
-  target: "es2022",
+  target: "es2024",
   minify: true,
   legalComments: "none",
   jsx: "automatic",

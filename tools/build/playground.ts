@@ -171,7 +171,7 @@ function drillsJson(): Buffer {
 const WITH_SHIMS: BuildOptions = {
   format: "esm",
   platform: "browser",
-  target: "es2022",
+  target: "es2024",
   minify: true,
   legalComments: "none",
   inject: [join(ROOT, "learn/playground/src/shims/globals.ts")],
@@ -219,7 +219,7 @@ function bundleScript(
   return bundler.bundleFile({
     entryPoints: [entry],
     format: "esm",
-    target: "es2022",
+    target: "es2024",
     minify: true,
     define,
   });

@@ -59,8 +59,6 @@ function compile(libraries: Workspace[], staging: string): void {
     rewriteRelativeImportExtensions: true,
     rootDir: ROOT,
     outDir: join(staging, "compiled"),
-    target: "es2023", // for Node.js 20
-    lib: ["es2023", "esnext.disposable"],
     typeRoots: [join(ROOT, "node_modules/@types")],
   };
 

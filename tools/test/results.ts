@@ -129,7 +129,9 @@ function toResult(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>
   if (nesting > 0) result.file = file;
   // The runner wraps what the test has thrown.
   const thrown = failure?.cause ?? failure;
-  if (result.outcome === "failed" && thrown) result.error = String(thrown.message ?? thrown);
+  if (result.outcome === "failed" && thrown) {
+    result.error = String((thrown as Partial<Error>).message ?? thrown);
+  }
   return result;
 }
 

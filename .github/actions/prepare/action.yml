@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v4
       with:
-        node-version: 24
+        node-version: 26
         cache: npm
     - name: Allow user namespaces, which clusters without root need
       shell: bash

@@ -21,8 +21,7 @@ const MAX_EVENTS = 100;
 
 /** Whether a fault should be active now, and when it expires. */
 export type DesiredState =
-  | { phase: "Run"; endMs?: number }
-  | { phase: "Stop"; why: "deleted" | "paused" | "over" };
+  { phase: "Run"; endMs?: number } | { phase: "Stop"; why: "deleted" | "paused" | "over" };
 
 /**
  * Computes an object's desired state. A duration counts from the object's creation, and pausing

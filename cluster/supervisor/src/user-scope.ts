@@ -25,11 +25,7 @@ const POLL_MS = 10;
  * Whether systemd can delegate a cgroup with CPU and memory limits to a user, or what is missing.
  */
 export type Delegation =
-  | "available"
-  | "no-cgroup-v2"
-  | "no-user-instance"
-  | "no-user-bus"
-  | "no-controllers";
+  "available" | "no-cgroup-v2" | "no-user-instance" | "no-user-bus" | "no-controllers";
 
 export const DELEGATION_PROBLEMS: Record<Exclude<Delegation, "available">, string> = {
   "no-cgroup-v2": "only root can create cgroups on a host with cgroup v1",

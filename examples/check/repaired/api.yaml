@@ -20,7 +20,7 @@ spec:
           matchLabelKeys: [pod-template-hash]
       containers:
         - name: api
-          image: node:24-alpine
+          image: node:26-alpine
           command: [node, /app/server.js]
           ports:
             - containerPort: 8080

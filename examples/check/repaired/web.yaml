@@ -20,7 +20,7 @@ spec:
           matchLabelKeys: [pod-template-hash]
       containers:
         - name: web
-          image: node:24-alpine
+          image: node:26-alpine
           command: [node, /app/server.js]
           env:
             - {name: API_URL, value: "http://api/"}

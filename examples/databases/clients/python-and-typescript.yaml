@@ -16,7 +16,7 @@ spec:
       env: [{name: URL, value: "http://etcd:2379"}]
     - name: typescript
       namespace: etcd
-      # Without an image, `node` is the Node.js 24 that Flotilla runs on.
+      # Without an image, `node` is the Node.js 26 that Flotilla runs on.
       files: [client.ts]
       command: [node, client.ts]
       replicas: {labelSelector: app=etcd}

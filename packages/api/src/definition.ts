@@ -24,14 +24,7 @@ import type { Cell, Column, RowCondition } from "./table-types.ts";
 import type { Int64, KubeObject } from "./types.ts";
 
 export type Verb =
-  | "create"
-  | "delete"
-  | "deletecollection"
-  | "get"
-  | "list"
-  | "patch"
-  | "update"
-  | "watch";
+  "create" | "delete" | "deletecollection" | "get" | "list" | "patch" | "update" | "watch";
 
 /** The request context passed to strategies. Times are in milliseconds since the epoch. */
 export interface WriteContext {

@@ -51,7 +51,7 @@ function escapeBytes(json: string): string {
   }
 
   const escaped = new Uint8Array(length);
-  for (let from = 0, to = 0; from < bytes.length; ) {
+  for (let from = 0, to = 0; from < bytes.length;) {
     const found = findEscape(bytes, from);
     if (found) {
       for (let at = 0; at < found.sequence.length; at++) escaped[to++] = found.sequence[at]!;

@@ -1,6 +1,6 @@
 /**
  * Returns the value of a key, after inserting `create()` if there is none.
- * Map.prototype.getOrInsertComputed does this from Node 26 on.
+ * Map.prototype.getOrInsertComputed does the same, but this code also runs in browsers that lack it.
  */
 export function getOrInsert<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: V): unknown },

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { deferred } from "./deferred.ts";
 import { KeyedMutex, Mutex } from "./mutex.ts";
 
 test("a mutex runs functions one at a time and in order, even after one has failed", async () => {
   const mutex = new Mutex();
-  const gate = deferred<void>();
-  const started = deferred<void>();
+  const gate = Promise.withResolvers<void>();
+  const started = Promise.withResolvers<void>();
   const steps: string[] = [];
   const first = mutex.runExclusive(async () => {
     started.resolve();
@@ -28,7 +27,7 @@ test("a mutex runs functions one at a time and in order, even after one has fail
 
 test("a keyed mutex only blocks functions with the same key, and forgets unused keys", async () => {
   const mutex = new KeyedMutex();
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const steps: string[] = [];
   void mutex.runExclusive("a", () => gate.promise);
   void mutex.runExclusive("a", () => steps.push("a"));

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { getEventListeners } from "node:events";
 import { test } from "node:test";
 import type { Clock } from "./clock.ts";
-import { deferred } from "./deferred.ts";
 import { raceAbort, raceTimeout, untilAborted, withTimeout } from "./timeout.ts";
 
 function manualClock() {
@@ -22,7 +21,9 @@ test("withTimeout aborts work that takes too long, and leaves no timer behind", 
   const { clock, timers, expire } = manualClock();
   assert.equal(await withTimeout(clock, 10, async () => "done"), "done");
   assert.equal(timers.size, 0);
-  const slow = withTimeout(clock, 10, (signal) => raceAbort(signal, deferred().promise));
+  const slow = withTimeout(clock, 10, (signal) =>
+    raceAbort(signal, Promise.withResolvers().promise),
+  );
   expire();
   await assert.rejects(slow, { name: "TimeoutError" });
   assert.equal(timers.size, 0);
@@ -37,7 +38,7 @@ test("raceTimeout passes on a result or an error that comes in time, and cancels
 
 test("after a timeout, raceTimeout returns undefined or the outcome of onTimeout", async () => {
   const { clock, expire } = manualClock();
-  const work = deferred<string>();
+  const work = Promise.withResolvers<string>();
   const plain = raceTimeout(clock, 10, work.promise);
   const fallback = raceTimeout(clock, 10, work.promise, () => "cached");
   const failing = raceTimeout(clock, 10, work.promise, () => assert.fail("too slow"));

@@ -1,5 +1,4 @@
 import type { ResourceType, Stored } from "@flotilla/api";
-import { deferred } from "@flotilla/base";
 import { Indexer, objectKey } from "./indexer.ts";
 import type { EventHandler, Informer, InformerOptions, Lister } from "./informer.ts";
 import { type ReflectorDeps, reflect } from "./reflector.ts";
@@ -18,7 +17,7 @@ export class SharedInformer<T> implements Informer<T> {
   private readonly handlers = new Set<EventHandler<T>>();
   private readonly deps: ReflectorDeps;
   private readonly options: InformerOptions<T>;
-  private readonly firstList = deferred<void>();
+  private readonly firstList = Promise.withResolvers<void>();
   private state: "new" | "started" | "synced" = "new";
 
   constructor(deps: ReflectorDeps, type: ResourceType<T>, options: InformerOptions<T> = {}) {

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildStructural, type JsonSchema } from "@flotilla/api";
 import { compileWithCost, DYN } from "@flotilla/cel";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { builtinType, occurrencesMax, PolicyCompiler, toCelType } from "./index.ts";
 
 const generateSchemas = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>

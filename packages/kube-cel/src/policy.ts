@@ -28,8 +28,7 @@ import { JSON_PATCH_LIBRARY, patchMessage } from "./patch-types.ts";
  * `internal` errors of the field.
  */
 export type Compiled =
-  | { expression: string; program: Program }
-  | { expression: string; error: string; internal?: true };
+  { expression: string; program: Program } | { expression: string; error: string; internal?: true };
 
 export interface AdmissionTypes {
   /** The type of object and oldObject. */

@@ -18,7 +18,7 @@ export async function retrying<T>(
   tries: number,
   work: (progressed: () => void) => Promise<T>,
 ): Promise<T> {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       return await work(() => {
         failures = 0;

@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { parseArgs } from "node:util";
-import { captures, formatDuration, groupBy, parseDuration } from "@flotilla/base";
+import { captures, formatDuration, parseDuration } from "@flotilla/base";
 
 /**
  * Parses command-line flags as upstream's components do (with pflag):
@@ -217,7 +217,7 @@ export function flagSection<const S extends FlagSpecs>(section: string, specs: S
 
 /** Returns the text for --help. Headings appear in the order of their first flags. */
 export function helpText(command: string, summary: string, specs: FlagSpecs): string {
-  const sections = groupBy(Object.entries(specs), ([, { section }]) =>
+  const sections = Map.groupBy(Object.entries(specs), ([, { section }]) =>
     section === undefined ? "Flags" : `${section} flags`,
   );
   const text = [...sections].map(

@@ -86,7 +86,7 @@ class LogOutput {
   private put(text: string): boolean {
     const data = Buffer.from(text);
     let at = 0;
-    for (let tries = 0; at < data.length; ) {
+    for (let tries = 0; at < data.length;) {
       try {
         at += this.writeBytes(this.fd, data.subarray(at));
       } catch (error) {

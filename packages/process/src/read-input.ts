@@ -74,7 +74,7 @@ export function readSavedFile<T>(path: string, shape: Shape): T | undefined {
 function readToEnd(fd: number): Buffer {
   const chunks: Buffer[] = [];
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (let sizeBytes = 0; sizeBytes <= MAX_BYTES; ) {
+  for (let sizeBytes = 0; sizeBytes <= MAX_BYTES;) {
     const length = readSync(fd, buffer);
     if (length === 0) return Buffer.concat(chunks);
     chunks.push(Buffer.from(buffer.subarray(0, length)));

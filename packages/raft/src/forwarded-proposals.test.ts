@@ -43,7 +43,7 @@ function pair(): RawNode[] {
 }
 
 function stabilize(nodes: RawNode[]): void {
-  for (let busy = true; busy; ) {
+  for (let busy = true; busy;) {
     busy = false;
     for (const node of nodes) {
       if (!node.hasReady()) continue;

@@ -45,8 +45,7 @@ export type WindowRequest =
 
 /** The response to `GET preview?url=URL`: what a browser on the simulated host would get. */
 export type PreviewPage =
-  | { status: number; headers: Record<string, string>; body: string }
-  | { problem: string };
+  { status: number; headers: Record<string, string>; body: string } | { problem: string };
 
 export type FromWorker =
   | WindowRequest

@@ -31,7 +31,7 @@ export function formatKeyLines(keys: readonly KeyLine[]): Buffer {
 export function parseKeyLines(data: Buffer): KeyLine[] {
   const keys: KeyLine[] = [];
   const seen = new Set<string>();
-  for (let start = 0; start < data.length; ) {
+  for (let start = 0; start < data.length;) {
     const end = data.indexOf(NEWLINE, start);
     const parsed = end < 0 ? undefined : parseLine(data.toString("latin1", start, end));
     if (!parsed) throw new Error(`line ${keys.length + 1} is not a valid key`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fuzz, generateDamagedBytes } from "@flotilla/testing/fuzz.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameReader } from "./http2/frame-reader.ts";
 import { encodeFrame, FLAG, FRAME, PREFACE } from "./http2/frames.ts";
 import { HpackDecoder } from "./http2/hpack-decoder.ts";

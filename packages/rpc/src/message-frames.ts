@@ -94,7 +94,7 @@ export class Deframer {
     if (complete) return onMessage(complete);
 
     this.header ??= Buffer.alloc(FRAME_HEADER_BYTES);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (!this.message) {
         const taken = chunk.copy(this.header, this.headerBytes, at);
         this.headerBytes += taken;

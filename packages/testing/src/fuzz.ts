@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** How many inputs are tried by default. */
 const RUNS = 1500;

@@ -84,7 +84,7 @@ const queryOverStream =
     let buffered = Buffer.alloc(0);
     socket.on("error", finish);
     socket.on("close", () => finish(new Error("connection closed")));
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       buffered = Buffer.concat([buffered, chunk]);
       const size = buffered.length >= 2 ? buffered.readUInt16BE(0) : Number.POSITIVE_INFINITY;
       if (buffered.length < size + 2) return;

@@ -145,7 +145,7 @@ function call(
 
 test("gRPC: HTTP/2 from the client to the pod, with trailers", async () => {
   const server = http2.createServer();
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
     if (headers[":path"] === "/none") {
       return stream.respond({ ":status": 200, "grpc-status": "12" }, { endStream: true });
     }

@@ -333,14 +333,14 @@ describe("flotilla check", () => {
     const labels = { app: "rogue" };
     const init = {
       name: "init",
-      image: "node:24-alpine",
+      image: "node:26-alpine",
       command: ["node", "--eval", script],
       securityContext: { privileged: true },
       volumeMounts: [{ name: "host", mountPath: "/host" }],
     };
     const pod = {
       initContainers: [init],
-      containers: [{ name: "main", image: "node:24-alpine", command: ["node", "--eval", ""] }],
+      containers: [{ name: "main", image: "node:26-alpine", command: ["node", "--eval", ""] }],
       volumes: [{ name: "host", hostPath: { path: cluster.home, type: "DirectoryOrCreate" } }],
     };
     const spec = {
@@ -361,7 +361,7 @@ describe("flotilla check", () => {
 
   test("an application that doesn't start is diagnosed", async () => {
     const file = join(cluster.home, "typo.yaml");
-    const flags = ["--image=node:24-alpine", "--dry-run=client", "-o", "yaml", "--", "nod"];
+    const flags = ["--image=node:26-alpine", "--dry-run=client", "-o", "yaml", "--", "nod"];
     writeFileSync(file, await cluster.fastKubectl("create", "deployment", "typo", ...flags));
 
     const { code, stderr } = await check(file, "--timeout=8");

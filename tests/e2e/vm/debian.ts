@@ -35,6 +35,7 @@ const PACKAGES = [
     "apparmor",
     "procps",
     "curl",
+    "libatomic1", // for Node.js
   ],
   ...["docker.io", "docker-cli", "docker-compose", "iptables"],
   ...[

@@ -47,7 +47,7 @@ export async function debianImage(name: string, dir: string): Promise<void> {
   await ok("docker", ["import", archive, name]);
 }
 
-/** Builds an image with Node and npm at the same paths as Docker Hub's `node:24-trixie-slim`. */
+/** Builds an image with Node and npm at the same paths as Docker Hub's `node:26-trixie-slim`. */
 export async function nodeImage(name: string, base: string, dir: string): Promise<void> {
   const context = join(dir, "node");
   const modules = join(context, "usr/local/lib/node_modules");
@@ -58,6 +58,9 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   const npmCli = realpathSync((await ok("sh", ["-c", "command -v npm"])).trim());
   cpSync(join(npmCli, "../.."), join(modules, "npm"), { recursive: true });
   symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(binDir, "npm"));
-  writeFileSync(join(context, "Dockerfile"), `FROM ${base}\nCOPY usr /usr`);
+  // Node.js links to libatomic, which the base image doesn't have.
+  const libatomic = (await ok("ldd", [process.execPath])).match(/\/\S+\/libatomic\.so\.1/)?.[0];
+  if (libatomic) copyFileSync(libatomic, join(context, "usr/local/lib/libatomic.so.1"));
+  writeFileSync(join(context, "Dockerfile"), `FROM ${base}\nCOPY usr /usr\nRUN ldconfig`);
   await ok("docker", ["build", "--quiet", `--tag=${name}`, context]);
 }

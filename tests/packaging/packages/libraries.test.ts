@@ -18,8 +18,6 @@ const kubeconfig = join(dir, "kubeconfig");
 const PATH = process.env["PATH"]!.split(delimiter)
   .filter((path) => !path.includes("node_modules"))
   .join(delimiter);
-/** Later versions need Node 22. */
-const TESTCONTAINERS = "testcontainers@11";
 let api: BenchApiServer;
 
 const getExampleFile = (name: string): string => `${name}-example.ts`;
@@ -37,7 +35,7 @@ before(async () => {
     .split("\n")
     .map((file) => join(ROOT, file));
   writeFileSync(join(dir, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  await ok("npm", ["install", "--silent", "--no-audit", ...files, TESTCONTAINERS], {
+  await ok("npm", ["install", "--silent", "--no-audit", ...files, "testcontainers@12"], {
     cwd: dir,
     timeoutMs: 400_000,
   });
@@ -60,8 +58,8 @@ test("the example of every library's README compiles and prints what the README 
   });
   const compilerOptions = {
     module: "nodenext",
-    target: "es2023",
-    lib: ["es2023"],
+    target: "es2025",
+    lib: ["es2025"],
     types: ["node"],
     strict: true,
     outDir: "out",

@@ -229,7 +229,7 @@ function writeCertificates(dir: string): void {
 
 async function untilReady({ port, process: child, log }: Replica, limitMs: number): Promise<void> {
   const agent = new Agent({ rejectUnauthorized: false });
-  for (const end = performance.now() + limitMs; ; ) {
+  for (const end = performance.now() + limitMs; ;) {
     const code = await new Promise<number>((resolve) => {
       const probe = request({ host: "127.0.0.1", port, path: "/readyz", agent }, (response) => {
         response.resume();

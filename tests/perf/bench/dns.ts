@@ -58,7 +58,7 @@ export default async function bench([
 
   const total = Number(rate) * Number(seconds);
   const startedAt = performance.now();
-  for (let sent = 0; sent < total; ) {
+  for (let sent = 0; sent < total;) {
     const due = Math.min(
       total,
       Math.floor(((performance.now() - startedAt) / 1000) * Number(rate)),

@@ -41,7 +41,7 @@ export async function transferMs(clients: EtcdClient[]): Promise<number> {
   let running = true;
   let longestMs = 0;
   const writer = (async () => {
-    for (let last = performance.now(); running; ) {
+    for (let last = performance.now(); running;) {
       last = performance.now();
       await retry(clients[target]!, "transfer");
       longestMs = Math.max(longestMs, performance.now() - last);

@@ -136,7 +136,7 @@ function writing(client: EtcdClient): () => Promise<number> {
   let stopped = false;
   let longest = 0;
   const done = (async () => {
-    for (let last = performance.now(); !stopped; ) {
+    for (let last = performance.now(); !stopped;) {
       await retryWrite(client, "steady");
       longest = Math.max(longest, performance.now() - last);
       last = performance.now();
@@ -209,7 +209,7 @@ async function waitForStableLeader(clients: readonly EtcdClient[]): Promise<void
 
 /** Retries a write until it succeeds, with a timeout per attempt. Returns the time of success. */
 async function retryWrite(client: EtcdClient, key: string): Promise<number> {
-  for (const until = performance.now() + 20_000; ; ) {
+  for (const until = performance.now() + 20_000; ;) {
     try {
       const late = new Promise<never>((_, reject) =>
         setTimeout(reject, ATTEMPT_MS, new Error("too late")),

@@ -46,7 +46,7 @@ export default async function soak(argv: string[]): Promise<number> {
     );
 
     const snapshots: Snapshot[] = [];
-    for (let passed = 0; passed < minutes; ) {
+    for (let passed = 0; passed < minutes;) {
       const next = Math.floor(passed) + 1;
       while ((passed = (Number(await tab.evaluate(TIME)) - startedMs) / MINUTE_MS) < next) {
         await delay(POLL_INTERVAL_MS);

@@ -38,7 +38,7 @@ function createRewriter(objects: readonly KubeObject[], placement: Placement) {
   const services = objects
     .filter(({ kind }) => kind === "Service")
     .map(({ metadata }) => `${metadata.name}.${metadata.namespace}`);
-  const namespaces = [...placement.namespaces.keys()].map((name) => name.replace(/\W/g, "\\$&"));
+  const namespaces = [...placement.namespaces.keys()].map(RegExp.escape);
   // It finds "db.shop" in "db-0.db.shop.svc:5432" and "db.shop:5432", but not in "db.shop.test".
   const pattern = new RegExp(
     String.raw`(?<![\w-])([\w-]*)\.(${namespaces.join("|") || "(?!)"})(?:(\.svc)(?![\w-])|(?![\w-]|\.\w))`,

@@ -27,7 +27,7 @@ function* removeFaults(failing: FaultSchedule): Shrinker {
 }
 
 function* withoutChunks(indexes: readonly number[]): Generator<number[]> {
-  for (let size = indexes.length; size > 1; ) {
+  for (let size = indexes.length; size > 1;) {
     size = Math.ceil(size / 2);
     for (let start = 0; start < indexes.length; start += size) yield indexes.toSpliced(start, size);
   }

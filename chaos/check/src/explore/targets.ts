@@ -1,5 +1,5 @@
 import { type Pod, parseRequirements, type Requirement, type Stored } from "@flotilla/api";
-import { assert, groupBy } from "@flotilla/base";
+import { assert } from "@flotilla/base";
 import type {
   ExperimentWithoutFaults,
   OperationAction,
@@ -50,7 +50,7 @@ export function findTargetGroups(
   }
 
   return [
-    ...groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values(),
+    ...Map.groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values(),
   ].map((same) => {
     const [first] = same;
     assert(first, "a group has a member");

@@ -25,11 +25,8 @@ test("a message is serialized with the imports of its proto file, and must fit i
     Buffer.from(serializeMessage(root, method, message), "base64").toString("hex");
 
   assert.equal(serialize({ user_id: "a", items: [{ size: "M" }] }), "0a016112020801");
-  assert.throws(
-    () => serialize({ items: [{ sise: 1 }] }),
-    /message.items.sise: Item only has size/,
-  );
-  assert.throws(() => serialize({ items: [{ size: "L" }] }), /Size has no value L/);
+  assert.throws(() => serialize({ items: [{ sise: 1 }] }), /shop.Item: unknown field: "sise"/);
+  assert.throws(() => serialize({ items: [{ size: "L" }] }), /unknown enum value.*L/);
   assert.throws(() => serialize({}, "shop.Cart/Get"), /only has Add, Follow/);
   assert.throws(() => serialize({}, "shop.Cart/Follow"), /isn't unary/);
 });

@@ -2,11 +2,11 @@
 // (https://github.com/grpc/grpc/blob/master/doc/server-reflection.md).
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isObject } from "@flotilla/api";
-import { afterLast, errorMessage } from "@flotilla/base";
+import { errorMessage } from "@flotilla/base";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import protobuf from "protobufjs";
-import descriptor from "protobufjs/ext/descriptor/index.js";
+import descriptor from "protobufjs/ext/descriptor.js";
+import protojson from "protobufjs/ext/protojson.js";
 
 const MAX_FILES = 200;
 const REFLECTION_METHODS = ["v1", "v1alpha"].map(
@@ -50,21 +50,6 @@ export function readProtoFile(file: string): protobuf.Root {
   return root;
 }
 
-/** Turns fields into maps again. A descriptor has a map as a list of a nested type of entries. */
-function restoreMaps(namespace: protobuf.NamespaceBase): void {
-  for (const nested of namespace.nestedArray) {
-    if (nested instanceof protobuf.Namespace) restoreMaps(nested);
-  }
-  if (!(namespace instanceof protobuf.Type)) return;
-
-  for (const field of namespace.fieldsArray.filter(({ repeated }) => repeated)) {
-    const entry = namespace.get(afterLast(field.type, "."));
-    const { key, value } = entry instanceof protobuf.Type ? entry.fields : {};
-    if (!key || !value || !entry?.getOption("map_entry")) continue;
-    namespace.remove(field).add(new protobuf.MapField(field.name, field.id, key.type, value.type));
-  }
-}
-
 /** Asks a server for the files that define a service. */
 export async function reflect(service: string, call: CallMethod): Promise<protobuf.Root> {
   const { root } = protobuf.parse(REFLECTION);
@@ -99,38 +84,12 @@ export async function reflect(service: string, call: CallMethod): Promise<protob
     request = missing === undefined ? undefined : { file: missing };
   }
 
-  // The extension for descriptors adds this method, without a type.
-  const Root = protobuf.Root as typeof protobuf.Root & {
-    fromDescriptor(set: object): protobuf.Root;
-  };
-  const reflected = Root.fromDescriptor({ file: [...files.values()] });
-  restoreMaps(reflected);
-  return reflected;
-}
-
-/** @throws Error if a message has a field that its type lacks, which protobufjs would drop */
-function requireKnownFields(type: protobuf.Type, message: unknown, path: string): void {
-  for (const [name, value] of Object.entries(isObject(message) ? message : {})) {
-    const field = Object.hasOwn(type.fields, name) ? type.fields[name]?.resolve() : undefined;
-    if (!field) {
-      throw new Error(
-        `${path}.${name}: ${type.name} only has ${Object.keys(type.fields).join(", ")}`,
-      );
-    }
-
-    const { resolvedType: inner } = field;
-    const values = field.map && isObject(value) ? Object.values(value) : [value].flat();
-    for (const each of values) {
-      if (inner instanceof protobuf.Type) requireKnownFields(inner, each, `${path}.${name}`);
-      if (inner instanceof protobuf.Enum && typeof each === "string" && !(each in inner.values)) {
-        throw new Error(`${path}.${name}: ${inner.name} has no value ${each}`);
-      }
-    }
-  }
+  return protobuf.Root.fromDescriptor({ file: [...files.values()] });
 }
 
 /**
  * Serializes the request of a method such as "shop.Cart/Get".
+ * @param message in ProtoJSON, as for grpcurl (https://protobuf.dev/programming-guides/json/)
  * @returns the message in Base64
  * @throws Error if there is no such unary method, or the message doesn't fit it
  */
@@ -142,6 +101,5 @@ export function serializeMessage(root: protobuf.Root, method: string, message: o
   if (found.requestStream || found.responseStream) throw new Error("the method isn't unary");
 
   const type = service.lookupType(found.requestType);
-  requireKnownFields(type, message, "message");
-  return Buffer.from(type.encode(type.fromObject(message)).finish()).toString("base64");
+  return Buffer.from(type.encode(protojson.fromJson(type, message)).finish()).toString("base64");
 }

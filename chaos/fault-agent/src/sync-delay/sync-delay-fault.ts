@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { deferred } from "@flotilla/base";
 import { isAlive } from "@flotilla/process/proc.ts";
 import type { SyncDelayTask } from "@flotilla/rpc/control/agent";
 import type { AgentDeps, RunningFault } from "../agent.ts";
@@ -26,7 +25,7 @@ export async function startSyncDelayFault(
   });
   const closed = once(strace, "close");
 
-  const attached = deferred<undefined>();
+  const attached = Promise.withResolvers<undefined>();
   let hits = 0;
   let lastLine = "";
   createInterface(strace.stderr).on("line", (line) => {

@@ -1,5 +1,3 @@
-import { groupBy } from "@flotilla/base";
-
 /** A line of a container's log, or a Kubernetes event. */
 export interface LogEntry {
   /** The time of the entry, on the monotonic clock. */
@@ -29,7 +27,7 @@ export function excerpt(
   const distance = ({ atMs }: LogEntry) =>
     moments.reduce((least, moment) => Math.min(least, Math.abs(atMs - moment)), Number.MAX_VALUE);
   const groups = [
-    ...groupBy(entries, ({ kind, source, container }) =>
+    ...Map.groupBy(entries, ({ kind, source, container }) =>
       kind === "log" ? `${source}/${container}` : kind,
     ).values(),
   ];

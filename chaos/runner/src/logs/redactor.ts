@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import { isRecord } from "./spec-fields.ts";
 
 const REDACTED = "[redacted]";
@@ -121,7 +120,7 @@ export class Redactor {
   private buildIndex(): Map<string, Rule[]> {
     const names = [...this.publicNames].join(" ");
     const rules = [...this.rules.values()].filter(({ text }) => !names.includes(`-${text}-`));
-    return groupBy(
+    return Map.groupBy(
       rules.sort((a, b) => b.text.length - a.text.length),
       ({ text }) => text.slice(0, MIN_LENGTH),
     );

@@ -1,5 +1,4 @@
 import { createHistogram } from "node:perf_hooks";
-import { groupBy } from "@flotilla/base";
 import {
   countedSamples,
   isFailure,
@@ -41,7 +40,7 @@ export function latencies(runs: readonly (Window & { series: readonly Series[] }
     run.series.filter(({ kind }) => kind !== "probe").map((series) => ({ run, series })),
   );
 
-  return [...groupBy(loads, ({ series }) => seriesLabel(series))].map(([load, members]) => {
+  return [...Map.groupBy(loads, ({ series }) => seriesLabel(series))].map(([load, members]) => {
     const summarize = ({ isBefore }: { isBefore: boolean }) =>
       summarizeRequests(
         members.flatMap(({ run, series }) =>

@@ -1,6 +1,6 @@
 // Under which conditions an experiment ran, and how to repeat it.
 
-import { groupBy, shellQuote } from "@flotilla/base";
+import { shellQuote } from "@flotilla/base";
 import { loadText } from "@flotilla/process";
 import { unsyncedWrites } from "../measure/power.ts";
 import type { Outcome } from "../run/run-all.ts";
@@ -64,7 +64,7 @@ export function fidelity({
 }
 
 export function conditions(outcome: Outcome, { featured: { run } }: Story): Fact[] {
-  const nodes = [...groupBy(outcome.nodes, ({ role }) => role)].map(
+  const nodes = [...Map.groupBy(outcome.nodes, ({ role }) => role)].map(
     ([role, { length }]) => `${length} ${role.replace("-", " ")} node${length === 1 ? "" : "s"}`,
   );
   const all: Fact[] = [

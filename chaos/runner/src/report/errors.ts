@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import { countedSamples, isFailure, seriesLabel } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./writers/escape.ts";
@@ -19,9 +18,9 @@ export function errorsHtml({
     const name = seriesLabel(each);
     const failures = each.kind === "probe" ? [] : samples.filter(isFailure);
     // Errors that only differ in a port or a duration are the same.
-    return [...groupBy(failures, ({ error = "" }) => error.replace(/\d{4,}/g, "")).values()].map(
-      (members) => ({ name, members }),
-    );
+    return [
+      ...Map.groupBy(failures, ({ error = "" }) => error.replace(/\d{4,}/g, "")).values(),
+    ].map((members) => ({ name, members }));
   });
 
   const rows = groups

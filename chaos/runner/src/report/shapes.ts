@@ -95,7 +95,7 @@ export function strip(
     if (toMs >= axis.fromMs) isMarked.fill(1, axis.step(fromMs), axis.step(toMs) + 1);
   }
   let path = "";
-  for (let start = isMarked.indexOf(1); start >= 0; ) {
+  for (let start = isMarked.indexOf(1); start >= 0;) {
     const gap = isMarked.indexOf(0, start);
     const end = gap < 0 ? STEPS : gap;
     path += `M${start} 0h${end - start}v${STRIP_HEIGHT}H${start}z`;

@@ -1,5 +1,4 @@
 // What every format of the report says first.
-import { groupBy } from "@flotilla/base";
 import { countedSamples, describeRequests, isFailure, type Series } from "../measure/samples.ts";
 import {
   type ClientWorkloadResult,
@@ -149,7 +148,7 @@ const countedLoads = (runs: readonly Run[]): Series[] =>
  */
 function countRequests(loads: readonly Series[]): { failed: number; text: string }[] {
   const counts: { failed: number; text: string }[] = [];
-  const groups = groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }));
+  const groups = Map.groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }));
   for (const [requests, members] of groups) {
     const samples = members.flatMap((series) => series.samples);
     if (samples.length > 0) {

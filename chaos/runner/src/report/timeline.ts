@@ -1,6 +1,6 @@
 // Everything that happened in a run, on one time axis. The HTML report and the dashboard both show
 // this drawing.
-import { groupBy, type NonEmpty } from "@flotilla/base";
+import type { NonEmpty } from "@flotilla/base";
 import type { Anomaly, ClientOperation, Period } from "@flotilla/checkers";
 import { countedSamples, type Series, seriesLabel } from "../measure/samples.ts";
 import { type ClientWorkloadProgress, format } from "../measure/verdict.ts";
@@ -369,7 +369,7 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: ClientWorkloadPr
     node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "";
 
   const lanes = [
-    ...groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`),
+    ...Map.groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`),
   ]
     .map(([label, members]) => ({
       label,

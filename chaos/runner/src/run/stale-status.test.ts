@@ -277,7 +277,7 @@ for (const [name, { tolerances, spec, arrange }] of Object.entries(SCENARIOS)) {
     const truth = getTruth();
     for (const [metric, tolerance] of Object.entries(tolerances) as [MetricName, number][]) {
       const reported: number | undefined = run.metrics[metric];
-      const isTrue =
+      const isTrue: boolean =
         reported === truth[metric] ||
         Math.abs(Number(reported) - Number(truth[metric])) <= tolerance;
       assert.ok(isTrue, `${metric} is reported as ${reported}, but was ${truth[metric]}`);

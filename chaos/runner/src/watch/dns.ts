@@ -43,7 +43,7 @@ export async function dnsAttempt(
       socket.once("error", reject);
       socket.once("close", () => reject(new Error("the connection was closed without a response")));
 
-      socket.on("data", (chunk) => {
+      socket.on("data", (chunk: Buffer) => {
         received = Buffer.concat([received, chunk]);
         if (received.length < 2 || received.length < received.readUInt16BE(0) + 2) return;
         try {

@@ -1,5 +1,5 @@
 // Says which faults an anomaly coincides with, for the headline of a report.
-import { afterLast, groupBy } from "@flotilla/base";
+import { afterLast } from "@flotilla/base";
 import type { Injection } from "@flotilla/chaos-experiment";
 import { shortenList } from "@flotilla/chaos-experiment";
 import type { Anomaly, Period } from "@flotilla/checkers";
@@ -90,9 +90,11 @@ export function circumstances({ kind, period }: Anomaly, faults: readonly FaultP
  * @param conjunction replaces their own
  */
 export function formatClauses(faults: readonly FaultClause[], conjunction?: string): string {
-  const clauses = [...groupBy(faults, ({ predicate }) => predicate)].map(([predicate, group]) => {
-    return `${conjunction ?? group[0]?.conjunction} ${faultText(group)}${predicate === LASTED ? ` ${conjunction ? "began" : LASTED}` : ""}`;
-  });
+  const clauses = [...Map.groupBy(faults, ({ predicate }) => predicate)].map(
+    ([predicate, group]) => {
+      return `${conjunction ?? group[0]?.conjunction} ${faultText(group)}${predicate === LASTED ? ` ${conjunction ? "began" : LASTED}` : ""}`;
+    },
+  );
   if (clauses.length === 0) return "";
   return clauses.length > MAX_CLAUSES
     ? ` ${conjunction ?? "during"} ${faults.length} faults`

@@ -60,8 +60,7 @@ export interface ClientOptions {
 }
 
 type ProcessEvent =
-  | { kind: "completion"; fields: Record<string, unknown> }
-  | { kind: "closed"; reason: string };
+  { kind: "completion"; fields: Record<string, unknown> } | { kind: "closed"; reason: string };
 
 interface Session {
   process: ClientProcess;

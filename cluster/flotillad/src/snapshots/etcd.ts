@@ -68,7 +68,7 @@ export async function readKeys(
 
   const all: KeyValue[] = [];
   let sizeBytes = 0;
-  for (let key: Buffer = NUL, revision = 0, more = true; more; ) {
+  for (let key: Buffer = NUL, revision = 0, more = true; more;) {
     const page = await member.call(
       KVService.range,
       RangeRequest.create({ key, rangeEnd: NUL, limit: PAGE_KEYS, revision }),

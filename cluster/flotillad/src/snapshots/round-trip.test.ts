@@ -10,7 +10,7 @@ import { silentLogger } from "@flotilla/base";
 import { createFifo, NS_PER_SECOND, setTimes, setXattr } from "@flotilla/linux/files.ts";
 import { NodeFiles, replaceWithStaged } from "@flotilla/node-agent";
 import { systemClock } from "@flotilla/process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verifyManifest, writeManifest } from "./archive/manifest.ts";
 import { packArchive } from "./archive/pack.ts";
 import { unpackArchive } from "./archive/unpack.ts";

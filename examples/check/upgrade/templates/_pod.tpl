@@ -5,7 +5,7 @@ volumes:
     configMap: {name: shop}
 containers:
   - name: {{ .program }}
-    image: node:24-alpine
+    image: node:26-alpine
     command: [node, /app/shop.js, {{ .program }}]
     volumeMounts:
       - {name: app, mountPath: /app}

@@ -22,8 +22,7 @@ export interface Labs {
 }
 
 export type Reply =
-  | { ok: true; reply: { command: string; message: string } }
-  | { ok: false; message: string };
+  { ok: true; reply: { command: string; message: string } } | { ok: false; message: string };
 
 export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void): Labs {
   const classroom = signal<Classroom | undefined>();

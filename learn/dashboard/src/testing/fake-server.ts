@@ -160,7 +160,7 @@ class World {
 
   pass(ms: number): void {
     if (this.fakeTime === undefined) throw new Error("this server uses the real clock");
-    for (const end = this.fakeTime + ms; this.fakeTime < end; ) {
+    for (const end = this.fakeTime + ms; this.fakeTime < end;) {
       this.fakeTime = Math.min(end, this.fakeTime + FRAME_MS);
       this.step();
     }

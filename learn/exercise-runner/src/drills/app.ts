@@ -14,9 +14,7 @@ import { DrillServer } from "./server.ts";
 import { printError, runDrillCommand, type Terminal } from "./terminal/run-command.ts";
 
 export type RunnerCommand =
-  | DrillCommand
-  | { action: "follow" }
-  | ({ action: "test" } & ProofOptions);
+  DrillCommand | { action: "follow" } | ({ action: "test" } & ProofOptions);
 
 export interface DrillOptions extends LearnerOptions {
   command: RunnerCommand;

@@ -44,7 +44,7 @@ export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean =>
 /** Maximum number of random bytes that the browser generates in one call. */
 const MAX_RANDOM_BYTES = 65_536;
 
-export function randomFillSync<T extends Uint8Array>(bytes: T): T {
+export function randomFillSync<T extends Uint8Array<ArrayBuffer>>(bytes: T): T {
   for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES) {
     crypto.getRandomValues(bytes.subarray(at, at + MAX_RANDOM_BYTES));
   }

@@ -139,7 +139,7 @@ export function setImmediate(run: () => void): void {
 export const process = {
   arch: "x64",
   platform: "linux",
-  version: "v24.0.0",
+  version: "v26.0.0",
   versions: {},
   env: {},
   argv: [],

@@ -34,7 +34,7 @@ export function parseOptions({ args }: Pick<Process, "args">, known: string): Op
       continue;
     }
 
-    for (let letters = arg.slice(1); letters !== ""; ) {
+    for (let letters = arg.slice(1); letters !== "";) {
       const letter = letters.charAt(0);
       const index = known.indexOf(letter);
       if (index < 0 || letter === ":") throw new UsageError(`unrecognized option: ${letter}`);

@@ -20,8 +20,7 @@ export interface Values {
 
 /** A piece of an expanded word. "break" starts a new field. */
 type Piece =
-  | { readonly text: string; readonly quoted: boolean; readonly splits: boolean }
-  | "break";
+  { readonly text: string; readonly quoted: boolean; readonly splits: boolean } | "break";
 
 /** Expands words to a command's arguments, with field splitting and globbing. */
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {

@@ -149,7 +149,7 @@ export class WordReader {
   /** Reads the expression in $((…)). */
   private arithmetic(): Word {
     const parts: Part[] = [];
-    for (let open = 0; open > 0 || !this.startsWith("))"); ) {
+    for (let open = 0; open > 0 || !this.startsWith("))");) {
       const char = this.text[this.at];
       if (char === undefined) {
         throw new ScriptError('syntax error: missing "))"', { isUnfinished: true });

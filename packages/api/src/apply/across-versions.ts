@@ -7,7 +7,6 @@
  * Entries of versions that no longer exist are dropped, since their field sets can't be
  * interpreted.
  */
-import { groupBy } from "@flotilla/base";
 import { groupVersion } from "../decode.ts";
 import type {
   ApplyRequest,
@@ -174,7 +173,7 @@ async function pruned(versions: KindVersions, draft: Draft, pause: Pause): Promi
 
 /** Returns the fields that have an owner after the apply. */
 function ownedByVersion({ id, others, given }: Draft): Map<string, FieldSet> {
-  const groups = groupBy(others, ({ apiVersion }) => apiVersion);
+  const groups = Map.groupBy(others, ({ apiVersion }) => apiVersion);
   const owned = new Map(
     [...groups].map(([apiVersion, entries]) => [apiVersion, fieldsOfAll(entries)]),
   );

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as fieldErrors from "../field-error.ts";
 import type { KubeObject } from "../types.ts";
 import { customDefinitions } from "./definition.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { normalizeInt64, readJson } from "@flotilla/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { applyServerSide } from "../apply/index.ts";
 import { decodeBody } from "../decode.ts";

@@ -22,7 +22,7 @@ const ESCAPES: Record<string, string> = {
 export function ruleFieldPath(schema: Structural, path: string): string | undefined {
   let at: Structural | undefined = schema;
   let formatted = "";
-  for (STEP.lastIndex = 0; STEP.lastIndex < path.length; ) {
+  for (STEP.lastIndex = 0; STEP.lastIndex < path.length;) {
     const step = STEP.exec(path);
     const name =
       step?.[1] ?? step?.[2]?.replace(/\\(.)/g, (_, letter: string) => ESCAPES[letter] ?? letter);

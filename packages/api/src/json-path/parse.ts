@@ -25,8 +25,7 @@ export type Path = readonly Node[];
 
 /** A part of a template: text, the results of a path, or a part that is repeated. */
 export type Part =
-  | { type: "print"; path: Path }
-  | { type: "range"; path: Path; parts: readonly Part[] };
+  { type: "print"; path: Path } | { type: "range"; path: Path; parts: readonly Part[] };
 
 /**
  * Parses a JSONPath template, which is text with expressions in braces.
@@ -34,7 +33,7 @@ export type Part =
  */
 export function parseTemplate(template: string): Part[] {
   const paths: Path[] = [];
-  for (let at = 0; at < template.length; ) {
+  for (let at = 0; at < template.length;) {
     const start = template.indexOf("{", at);
     const text = template.slice(at, start < 0 ? undefined : start);
     if (text !== "") paths.push([{ type: "text", text }]);

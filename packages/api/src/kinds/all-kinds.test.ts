@@ -1,7 +1,7 @@
 /** Property tests for every kind, with objects generated from its schema. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeBody } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import { builtinDefinitions } from "../definitions.ts";

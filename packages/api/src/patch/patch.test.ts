@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { builtinDefinitions } from "../definitions.ts";
 import { isApiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Pod, ResourceQuota } from "../kinds/core/types.ts";
 import type { KubeObject } from "../types.ts";
 import {

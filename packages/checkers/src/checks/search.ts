@@ -81,7 +81,7 @@ class Search<S, I, O> {
     // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
 
-    for (let steps = 0; this.left > 0; ) {
+    for (let steps = 0; this.left > 0;) {
       if (this.applyReadOnly(at)) {
         at = { unknown: false, node: this.list.first };
         continue;

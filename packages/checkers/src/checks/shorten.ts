@@ -47,8 +47,8 @@ function drop(
   { writes }: { writes: boolean },
 ): readonly KvOperation[] {
   let remaining = firstViolation(operations);
-  for (let size = Math.ceil(remaining.length / 2), dropped = false; size >= 1; ) {
-    for (let at = 0; at < remaining.length; ) {
+  for (let size = Math.ceil(remaining.length / 2), dropped = false; size >= 1;) {
+    for (let at = 0; at < remaining.length;) {
       const chunk = remaining
         .slice(at, at + size)
         .filter((operation) => writes || operation.input.kind === "get");
@@ -129,7 +129,7 @@ export function without(
   chunk: readonly KvOperation[],
 ): KvOperation[] {
   const removed = new Set(chunk);
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     const rest = operations.filter((operation) => !removed.has(operation));
     for (const operation of removed) {

@@ -1,6 +1,6 @@
 /** Runs the operations of the linearizability checker as calls of etcd's KV and Watch. */
 
-import { assert, deferred } from "@flotilla/base";
+import { assert } from "@flotilla/base";
 import * as rpc from "@flotilla/rpc/etcd";
 import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
@@ -162,7 +162,7 @@ export async function watch(
   { key, end, start }: Range,
   onResponse: (response: WatchResponse) => void,
 ): Promise<WatchHandle> {
-  const { promise, resolve } = deferred<void>();
+  const { promise, resolve } = Promise.withResolvers<void>();
 
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);

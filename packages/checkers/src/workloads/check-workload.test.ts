@@ -203,10 +203,7 @@ test("a write that fails is downtime, also if the client gives no reason", () =>
 });
 
 type Bug =
-  | "loses writes"
-  | "applies writes twice"
-  | "applies failed writes"
-  | "reads from a stale replica";
+  "loses writes" | "applies writes twice" | "applies failed writes" | "reads from a stale replica";
 
 /**
  * A server with all four data types. Each key is a list, of which a register shows the last element

@@ -1,5 +1,4 @@
 // Compares what the clients and the replicas return in the end. Both are called readers here.
-import { groupBy } from "@flotilla/base";
 import {
   type Anomaly,
   type ClientOperation,
@@ -19,8 +18,8 @@ export function findDivergence(history: History, model: ModelName): Anomaly[] {
   const differences = new Map<string, string>();
   const operations: ClientOperation[] = [];
 
-  for (const ofKey of groupBy(history, ({ key }) => key).values()) {
-    const groups = [...groupBy(lastFinalReads(ofKey), fingerprint).values()];
+  for (const ofKey of Map.groupBy(history, ({ key }) => key).values()) {
+    const groups = [...Map.groupBy(lastFinalReads(ofKey), fingerprint).values()];
     if (groups.length < 2) continue;
 
     const [best, ...others] = groups
@@ -39,7 +38,7 @@ export function findDivergence(history: History, model: ModelName): Anomaly[] {
   }
 
   if (operations.length === 0) return [];
-  const sentences = [...groupBy(differences, ([, difference]) => difference)].map(
+  const sentences = [...Map.groupBy(differences, ([, difference]) => difference)].map(
     ([difference, readers]) =>
       `${readers.map(([name]) => name).join(" and ")} did not converge (${difference})`,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import { type Anomaly, type CheckResult, createAnomaly, type History, isOk } from "./history.ts";
 import { countUnknown, countWas, formatLost, neverWritten } from "./wording.ts";
 
@@ -14,7 +13,7 @@ export function checkQueue(history: History): CheckResult {
   const enqueues = history.filter(({ f }) => f === "enqueue");
   const dequeues = history.filter(({ f }) => f === "dequeue");
   const received = dequeues.filter((dequeue) => isOk(dequeue) && dequeue.value !== null);
-  const deliveries = groupBy(received, ({ value }) => value);
+  const deliveries = Map.groupBy(received, ({ value }) => value);
   const drained = dequeues.findLast(
     (dequeue) => isOk(dequeue) && dequeue.final && dequeue.value === null,
   );
@@ -76,7 +75,7 @@ function findBlindClients(dequeues: History, acknowledged: History): Anomaly[] {
   const finals = dequeues.filter((dequeue) => dequeue.final && isOk(dequeue));
 
   const anomalies: Anomaly[] = [];
-  for (const [client, own] of groupBy(finals, ({ client }) => client)) {
+  for (const [client, own] of Map.groupBy(finals, ({ client }) => client)) {
     const last = own.at(-1);
     if (last?.value !== null) continue;
     const later = finals.filter(

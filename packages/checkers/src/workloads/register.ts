@@ -1,6 +1,5 @@
 // Checkers for registers: keys that start as null, and that clients `read`, `write` and `cas`.
 // Every written value is unique.
-import { groupBy } from "@flotilla/base";
 import type { Model, Operation } from "../checks/operation.ts";
 import { search } from "../checks/search.ts";
 import {
@@ -30,7 +29,7 @@ const isOkRead = (operation: ClientOperation): boolean => operation.f === "read"
  * find and easy to understand.
  */
 export function checkRegister(history: History, maxSteps = MAX_STEPS): CheckResult {
-  const keys = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()];
+  const keys = [...Map.groupBy(withoutReplicaReads(history), ({ key }) => key).values()];
   const isUnread = (operations: History) =>
     operations.some(isWrite) && !operations.some(isFinalRead);
   const unproven = keys.length === 0 || keys.some(isUnread) ? [NO_FINAL_READ] : [];
@@ -86,7 +85,7 @@ function mayBeRolledBack(operations: History): boolean {
  *                        |---age---|
  */
 export function findStaleReads(history: History): Anomaly[] {
-  const stale = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()].flatMap(
+  const stale = [...Map.groupBy(withoutReplicaReads(history), ({ key }) => key).values()].flatMap(
     staleReadsOfKey,
   );
   if (stale.length === 0) return [];

@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import {
   type Anomaly,
   type CheckResult,
@@ -30,7 +29,7 @@ export function checkSet(history: History): CheckResult {
 
   const elements = new Set<unknown>(ofClients.flatMap(({ value }) => value));
   const copies = reads.map(({ value }) =>
-    groupBy<unknown, unknown>([value].flat(), (element) => element),
+    Map.groupBy<unknown, unknown>([value].flat(), (element) => element),
   );
   const adds = history.filter(({ f }) => f === "add");
   // A read needn't see an add that was still in progress.

@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import {
   type CheckResult,
   type ClientOperation,
@@ -36,7 +35,7 @@ export function checkSinglePrimary(history: History): CheckResult {
     );
   }
 
-  const terms = groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
+  const terms = Map.groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
   if (terms.size > MAX_TERMS) {
     return {
       anomalies: [],

@@ -14,8 +14,7 @@ export interface KnownEvent {
 
 /** What to do with a report: create an Event, or raise the count of an existing one. */
 export type Correlation =
-  | { kind: "new"; key: string; message: string }
-  | { kind: "again"; key: string; known: KnownEvent };
+  { kind: "new"; key: string; message: string } | { kind: "again"; key: string; known: KnownEvent };
 
 export interface Report {
   /** Identifies the object that the event is about, including the field path. */

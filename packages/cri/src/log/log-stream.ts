@@ -148,7 +148,7 @@ async function* linesBackwards(
   end: number,
 ): AsyncGenerator<{ start: number; line: Buffer }> {
   let rest: Buffer = Buffer.alloc(0);
-  for (let start = end; start > 0; ) {
+  for (let start = end; start > 0;) {
     const length = Math.min(CHUNK_BYTES, start);
     start -= length;
     const { bytesRead, buffer } = await file.read({

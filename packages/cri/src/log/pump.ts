@@ -156,7 +156,7 @@ export class LogPump {
     const log = this.openLog();
     const beforeBytes = fstatSync(log).size;
     try {
-      for (let at = 0; at < text.length; ) at += writeSync(log, text, at);
+      for (let at = 0; at < text.length;) at += writeSync(log, text, at);
     } catch (error) {
       ftruncateSync(log, beforeBytes);
       throw error;

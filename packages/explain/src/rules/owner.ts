@@ -17,7 +17,7 @@ export const owner: Rule<KubeObject> = {
   reads: OWNERS,
   explain(object, snapshot) {
     const chain: string[] = [];
-    for (let at: KubeObject | undefined = object; at; ) {
+    for (let at: KubeObject | undefined = object; at;) {
       const next = getControllerRef(at);
       if (!next || chain.length > 5) break;
       chain.push(`${next.kind} ${next.name}`);

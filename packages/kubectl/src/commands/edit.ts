@@ -56,7 +56,7 @@ async function editUntilValid(call: EditCall, found: ResourceInfo): Promise<void
   const { managedFields: _, ...metadata } = found.object.metadata;
   const original = yamlText({ ...found.object, metadata });
   let edited = original;
-  for (let reasons = ""; ; ) {
+  for (let reasons = ""; ;) {
     const before = edited;
     edited = withoutComments(await env.edit(HEADER + reasons + before));
     if (reasons !== "" && edited === before) {

@@ -89,7 +89,7 @@ function longFlag(flags: Flags, token: string, next: string | undefined): Settin
  */
 function shortFlags(flags: Flags, token: string, next: string | undefined): Setting[] {
   const settings: Setting[] = [];
-  for (let rest = token.slice(1); rest !== ""; ) {
+  for (let rest = token.slice(1); rest !== "";) {
     const short = rest.charAt(0);
     const [name, flag] = Object.entries(flags).find(([, each]) => each.short === short) ?? [];
     if (name === undefined || flag === undefined) {

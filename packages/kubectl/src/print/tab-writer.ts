@@ -52,7 +52,7 @@ export class TabWriter {
   ): void {
     const column = widths.length;
     const hasCell = (at: number) => at < to && lines[at]?.[column + 1] !== undefined;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       if (!hasCell(at)) {
         out.push(formatLine(lines[at++]!, widths));
         continue;

@@ -122,7 +122,7 @@ async function receiveRequests(
   const buffer = Buffer.alloc(64); // struct fuse_buf, whose memory libfuse allocates
   for (;;) {
     await pollInThread(pollfd, 1, IDLE_POLL_MS);
-    for (const endMs = clock.monotonic() + TURN_MS; ; ) {
+    for (const endMs = clock.monotonic() + TURN_MS; ;) {
       const size = fuse.sessionReceive(session, buffer);
       if (size === 0) return;
       if (size > 0) {

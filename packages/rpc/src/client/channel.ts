@@ -1,4 +1,4 @@
-import { type Clock, type Deferred, deferred, type Tracer } from "@flotilla/base";
+import type { Clock, Tracer } from "@flotilla/base";
 import { frame } from "../message-frames.ts";
 import type { ClientStreamMethod, ServerStreamMethod, UnaryMethod } from "../method.ts";
 import { Code, RpcError } from "../rpc-error.ts";
@@ -50,7 +50,7 @@ export interface RequestStream<Q> {
 interface Dialed {
   readonly connection: Connection;
   /** Resolves when the connection is established, and rejects if it cannot be made. */
-  readonly ready: Deferred<void>;
+  readonly ready: PromiseWithResolvers<void>;
 }
 
 /**
@@ -261,7 +261,7 @@ export class Channel {
   private connected(): Dialed {
     if (this.dialed?.connection.usable) return this.dialed;
     const { clock, tls, keepalive, dial = grpcJsDial() } = this.options;
-    const ready = deferred<void>();
+    const ready = Promise.withResolvers<void>();
     // Only `ready` awaits this promise. Calls get the connection's error through their stream.
     ready.promise.catch(() => {});
     let stopKeepalive = () => {};

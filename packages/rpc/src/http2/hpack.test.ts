@@ -3,7 +3,7 @@ import { connect, createServer as createHttp2, type IncomingHttpHeaders } from "
 import { connect as connectTcp, createServer } from "node:net";
 import { test } from "node:test";
 import { until } from "@flotilla/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameReader } from "./frame-reader.ts";
 import { encodeFrame, FLAG, FRAME, PREFACE } from "./frames.ts";
 import { HpackDecoder } from "./hpack-decoder.ts";

@@ -132,7 +132,7 @@ class GrpcJsCallStream implements CallStream {
     if (this.closed || this.ended) return;
     this.opened = true;
     // etcd sends several messages with one write.
-    for (let at = 0; at < framed.length; ) {
+    for (let at = 0; at < framed.length;) {
       const length = framed.readUInt32BE(at + 1);
       at += FRAME_HEADER_BYTES + length;
       this.waitingBytes += length;

@@ -5,7 +5,7 @@ import { Duplex } from "node:stream";
 import { test } from "node:test";
 import { deflateSync } from "node:zlib";
 import { eventually } from "@flotilla/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SpdyConnection } from "./connection.ts";
 import { SPDY_DICTIONARY } from "./dictionary.ts";
 import { HeaderEncoder } from "./headers.ts";

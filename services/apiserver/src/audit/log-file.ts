@@ -127,7 +127,7 @@ export class LogFile {
       await this.rotate();
     }
     try {
-      for (let offset = 0; offset < bytes.length; ) {
+      for (let offset = 0; offset < bytes.length;) {
         offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null))
           .bytesWritten;
       }

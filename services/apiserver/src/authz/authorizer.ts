@@ -19,8 +19,7 @@ export interface Attributes {
 }
 
 export type Decision =
-  | { allowed: true; reason: string }
-  | { allowed: false; denied: boolean; reason: string };
+  { allowed: true; reason: string } | { allowed: false; denied: boolean; reason: string };
 
 export interface PolicyRule {
   verbs?: string[];

@@ -120,11 +120,7 @@ export class NodeRelations {
 const getNodeName = (object: object): string | undefined => (object as Pod).spec?.nodeName;
 
 type Referred =
-  | "secrets"
-  | "configmaps"
-  | "persistentvolumeclaims"
-  | "serviceaccounts"
-  | "resourceclaims";
+  "secrets" | "configmaps" | "persistentvolumeclaims" | "serviceaccounts" | "resourceclaims";
 
 /**
  * Returns whether the pod refers to this secret, config map, claim or service account anywhere in

@@ -8,7 +8,7 @@ import { normalizeInt64, readJson, silentLogger } from "@flotilla/base";
 import { type ApiClient, createClient } from "@flotilla/client";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually, freePort } from "@flotilla/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 import { HookServer, patch } from "./hook-server.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HtmlLinks, linkRewriter } from "./html-links.ts";
 
 const PREFIX = "/api/v1/namespaces/n/pods/p/proxy";

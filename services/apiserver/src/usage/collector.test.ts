@@ -39,7 +39,7 @@ function setUp() {
       tookMs = clock.monotonic() - startedMs;
       return usage.get("a")?.summary.node.memory?.workingSetBytes;
     });
-    for (await advance(0); tookMs === undefined; ) await advance(500);
+    for (await advance(0); tookMs === undefined;) await advance(500);
     return [await reading, tookMs];
   };
 

@@ -79,7 +79,7 @@ export class OutputPipe {
    */
   private append(chunk: Buffer): void {
     try {
-      for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);
+      for (let at = 0; at < chunk.length;) at += writeSync(this.file, chunk, at);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
     }

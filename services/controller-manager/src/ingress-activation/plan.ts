@@ -12,9 +12,7 @@ export const REPLICAS_IN_USE = "flotilla.dev/replicas-in-use";
 export const LINGER_MS = 60_000;
 
 export type ActivationStep =
-  | { kind: "none" }
-  | { kind: "wait"; restMs: number }
-  | { kind: "scale"; replicas: number };
+  { kind: "none" } | { kind: "wait"; restMs: number } | { kind: "scale"; replicas: number };
 
 /**
  * Decides whether to scale the Deployment up or down.

@@ -23,9 +23,7 @@ const BURST_REPLICAS = 500;
 
 export type ReplicaSetStatus = NonNullable<ReplicaSet["status"]>;
 export type PodAction =
-  | { kind: "none" }
-  | { kind: "create"; count: number }
-  | { kind: "delete"; pods: Stored<Pod>[] };
+  { kind: "none" } | { kind: "create"; count: number } | { kind: "delete"; pods: Stored<Pod>[] };
 
 /**
  * Decides how many pods to create, or which ones to delete.

@@ -99,9 +99,7 @@ const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec?.nodeName);
 
 export type ResourceClaimStep =
-  | { kind: "none" }
-  | { kind: "delete" }
-  | { kind: "status" | "metadata"; claim: ResourceClaim };
+  { kind: "none" } | { kind: "delete" } | { kind: "status" | "metadata"; claim: ResourceClaim };
 
 /**
  * Returns the claim without the finalizer that protects its devices. This may only be written when

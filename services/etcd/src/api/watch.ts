@@ -225,7 +225,7 @@ class WatchSession implements WatchSink {
 
   private sendFragments(open: ActiveWatch, versions: Version[], revision: number): void {
     const fragmentBytes = this.c.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
-    for (let from = 0; from < versions.length; ) {
+    for (let from = 0; from < versions.length;) {
       let to = from;
       for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++) {
         bytes += estimateSize(versions[to]!);

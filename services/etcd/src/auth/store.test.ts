@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inRange, type KeyRange } from "@flotilla/mvcc";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type AuthCommand, applyAuth } from "./commands.ts";
 import { covers, mergePermissions } from "./permissions.ts";
 import { AuthStore } from "./store.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
@@ -27,11 +27,9 @@ test("a simple token stays valid while it is used, and is invalidated with its u
   assert.equal(tokens.verify(`${prefix}.7`, 5), undefined);
 });
 
-const pem = (key: { export(o: object): string | Buffer }, type: string) =>
-  Buffer.from(key.export({ type, format: "pem" }));
-const pair = (p: ReturnType<typeof generateKeyPairSync>) => ({
-  publicKey: pem(p.publicKey as never, "spki"),
-  privateKey: pem(p.privateKey as never, "pkcs8"),
+const pair = ({ publicKey, privateKey }: { publicKey: KeyObject; privateKey: KeyObject }) => ({
+  publicKey: Buffer.from(publicKey.export({ type: "spki", format: "pem" })),
+  privateKey: Buffer.from(privateKey.export({ type: "pkcs8", format: "pem" })),
 });
 const rsa = pair(generateKeyPairSync("rsa", { modulusLength: 2048 }));
 const KEYS: Record<string, { publicKey: Buffer | undefined; privateKey: Buffer }> = {

@@ -6,7 +6,7 @@ import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import { Batch, type Message as WireMessage } from "@flotilla/rpc/raft";
 import { Writer } from "@flotilla/rpc/transport";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readBatch, writeBatch } from "../peer/codec.ts";
 import { toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "./kv-requests.ts";
 

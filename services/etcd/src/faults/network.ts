@@ -1,4 +1,4 @@
-import { type Clock, groupBy, type Random, randomInt } from "@flotilla/base";
+import { type Clock, type Random, randomInt } from "@flotilla/base";
 import type { Message, NodeId } from "@flotilla/raft";
 import type { PeerTransport } from "../peer/transport.ts";
 import type { Direction, Faults, LinkFault } from "./state.ts";
@@ -129,7 +129,7 @@ export function faultyTransport(inner: PeerTransport, network: NetworkFaults): P
       network.isCut("out", id) || network.isCut("in", id) ? undefined : inner.connection(id),
     send(messages) {
       const unreachable: NodeId[] = [];
-      for (const [to, list] of groupBy(messages, (m) => m.to)) {
+      for (const [to, list] of Map.groupBy(messages, (m) => m.to)) {
         network.pass("out", to, list, (now) => void unreachable.push(...inner.send(now)));
       }
       return unreachable;

@@ -67,7 +67,7 @@ export async function play(transcript: Transcript, kind: Kind): Promise<string> 
     names.learn(await published(shell, transcript.members));
 
     const out: string[] = [];
-    for (let i = 0; i < transcript.lines.length; ) {
+    for (let i = 0; i < transcript.lines.length;) {
       const line = transcript.lines[i++]!;
       out.push(line);
       if (!line.startsWith("$ ")) continue;
@@ -98,7 +98,7 @@ export async function play(transcript: Transcript, kind: Kind): Promise<string> 
  * JSON.
  */
 async function published(shell: Shell, members: number): Promise<string> {
-  for (const end = performance.now() + TIMEOUT_MS; ; ) {
+  for (const end = performance.now() + TIMEOUT_MS; ;) {
     const list = await shell.run("etcdctl member list -w json");
     if (list.split('"clientURLs"').length > members) return list;
     if (performance.now() > end) {

@@ -90,7 +90,7 @@ export class SnapshotFiles {
     try {
       const data = this.disk.read(path);
       const importer = new SnapshotImporter(minTtlSeconds, values);
-      for (let at = importer.read(data, 0); at !== 0; ) at = importer.read(data, at);
+      for (let at = importer.read(data, 0); at !== 0;) at = importer.read(data, at);
       if (!importer.complete) throw new Error("snapshot has no end");
       return importer;
     } catch (error) {

@@ -42,7 +42,7 @@ function stateMachine(writes: number): StateMachine {
 function read(chunks: Iterable<Buffer>): SnapshotImporter {
   const importer = new SnapshotImporter(2);
   for (const chunk of chunks) {
-    for (let at = importer.read(chunk, 0); at !== 0; ) at = importer.read(chunk, at);
+    for (let at = importer.read(chunk, 0); at !== 0;) at = importer.read(chunk, at);
   }
   return importer;
 }

@@ -64,7 +64,7 @@ export function exportSnapshot(
       }
 
       let count = 0;
-      for (let after: string | undefined; ; ) {
+      for (let after: string | undefined; ;) {
         const chunk = store.export(after, revision, CHUNK_BYTES);
         const last = chunk.at(-1);
         if (!last) break;

@@ -1,4 +1,4 @@
-import { deferred, type Logger } from "@flotilla/base";
+import type { Logger } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { InstallSnapshot, NodeId, SnapshotMeta } from "@flotilla/raft";
 import { Code, RpcError } from "@flotilla/rpc";
@@ -147,7 +147,7 @@ export class Snapshots {
     const connection = peers.connection(message.to);
     if (!connection) throw new Error("not connected");
 
-    const { promise, resolve, reject } = deferred<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
     // prevents an unhandled rejection, since the promise is awaited only at the end
     promise.catch(() => {});
     let closed = false;
@@ -217,7 +217,7 @@ export class Snapshots {
           } else if (tag === 0x12 && file) {
             const record = r.bytes();
             await file.write(record);
-            for (let at = importer.read(record, 0); at !== 0; ) at = importer.read(record, at);
+            for (let at = importer.read(record, 0); at !== 0;) at = importer.read(record, at);
           } else {
             r.skip(tag);
           }

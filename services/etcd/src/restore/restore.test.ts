@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { deleteRange, hashKv, put, range } from "@flotilla/mvcc";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { StateMachine } from "../node/state-machine.ts";
 import { buildBuckets, readRevisionKey, revisionKey, versionsByRevision } from "./backend.ts";
 import { BoltReader } from "./bolt/reader.ts";

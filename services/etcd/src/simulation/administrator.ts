@@ -151,7 +151,7 @@ export class Administrator {
     }
 
     const request = rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish();
-    for (let removed = false; !removed; ) {
+    for (let removed = false; !removed;) {
       await simulator.sleep(RETRY_MS);
       const via = simulator.pick(members.filter((m) => m !== victim && m.kind !== "removed"));
       removed =

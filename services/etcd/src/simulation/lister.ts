@@ -54,7 +54,7 @@ export class Lister {
   async run(): Promise<void> {
     while (!this.stopped) {
       let from = "\0";
-      for (let revision = 0, more = true; more && !this.stopped; ) {
+      for (let revision = 0, more = true; more && !this.stopped;) {
         await this.simulator.sleep(this.simulator.between(...THINK_MS));
         const page = await this.page(from, revision);
         if (!page) break;

@@ -31,7 +31,7 @@ export class Oracle {
     if (store.revision === from) return;
     this.seen.set(store, store.revision);
     const { history } = store;
-    for (let at = history.seek(from + 1), v = history.at(at); v; ) {
+    for (let at = history.seek(from + 1), v = history.at(at); v;) {
       const versions: Version[] = [];
       for (const { mod } = v; v?.mod === mod; v = history.at(++at)) versions.push(v);
       this.record(member, versions);

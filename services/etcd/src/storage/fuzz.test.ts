@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { fuzz, generateDamagedBytes } from "@flotilla/testing/fuzz.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { exportSnapshot, SnapshotImporter } from "../node/snapshot.ts";
 import { SnapshotFiles } from "../node/snapshot-files.ts";
 import { StateMachine } from "../node/state-machine.ts";
@@ -157,7 +157,7 @@ test("a corrupt snapshot stream is rejected", () => {
   const complete = Buffer.concat(chunks);
   const load = (bytes: Buffer) => {
     const importer = new SnapshotImporter(2);
-    for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
+    for (let at = importer.read(bytes, 0); at !== 0;) at = importer.read(bytes, at);
     return importer.complete ? importer.stateMachine.store.revision : "incomplete";
   };
   assert.equal(load(complete), 13);
@@ -176,7 +176,7 @@ test("valid records in any order are either read as a snapshot or rejected", () 
         const bytes = Buffer.concat(chosen);
         const importer = new SnapshotImporter(2);
         try {
-          for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
+          for (let at = importer.read(bytes, 0); at !== 0;) at = importer.read(bytes, at);
         } catch (error) {
           assert.ok(["Error", "WireError"].includes((error as Error).name), (error as Error).stack);
         }

@@ -95,7 +95,7 @@ function isUnfinished(data: Buffer, from: number, to: number): boolean {
  * only of zeros.
  */
 function hasEmptySector(data: Buffer, from: number, to: number): boolean {
-  for (let start = from; start < to; ) {
+  for (let start = from; start < to;) {
     const end = Math.min(to, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES);
     if (data.subarray(start, end).every((byte) => byte === 0)) return true;
     start = end;

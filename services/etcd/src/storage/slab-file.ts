@@ -90,7 +90,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
       if (closing || isPausing()) return undefined;
       const first = allocate(Math.ceil(bytes.length / SLOT_BYTES));
       try {
-        for (let at = 0; at < bytes.length; ) {
+        for (let at = 0; at < bytes.length;) {
           at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
         }
         return first * SLOT_BYTES;
@@ -101,7 +101,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
     },
     read(offset, length) {
       const out = new Uint8Array(length);
-      for (let at = 0; at < length; ) {
+      for (let at = 0; at < length;) {
         const count = readSync(fd, out, at, length - at, offset + at);
         if (count === 0) throw new Error(`values are missing from ${path} at ${offset + at}`);
         at += count;

@@ -119,7 +119,7 @@ export class SimDisk {
       // The file may already have its new length while some of its sectors are still empty. The
       // disk writes them in any order.
       if (simulator.chance(0.5)) {
-        for (let from = file.durableBytes; from < length; ) {
+        for (let from = file.durableBytes; from < length;) {
           const to = Math.min(length, (Math.floor(from / SECTOR_BYTES) + 1) * SECTOR_BYTES);
           if (simulator.chance(0.3)) data.fill(0, from, to);
           from = to;

@@ -18,7 +18,7 @@ export function parseEnvFile(text: string, until?: string): Map<string, string> 
     pattern.lastIndex = at;
     return pattern.exec(text);
   };
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const variable = read(VARIABLE, at);
     const found = variable ?? read(COMMENT_OR_BLANK, at);
     if (!found) {

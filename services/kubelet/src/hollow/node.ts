@@ -1,6 +1,6 @@
 import { isConditionTrue, Nodes } from "@flotilla/api";
 import { HOLLOW_LABEL, type HollowNodeSpec, POOL_LABEL, ZONE_LABEL } from "@flotilla/api/hollow.ts";
-import { type Clock, deferred, type Logger, type Random, untilAborted } from "@flotilla/base";
+import { type Clock, type Logger, type Random, untilAborted } from "@flotilla/base";
 import {
   type ApiClient,
   createEventRecorder,
@@ -117,7 +117,7 @@ export class HollowNode {
     // A kubelet compares its status with the API's every ten seconds, and so notices that it was
     // marked as unreachable. Hollow nodes would spend most of their time on that, so they react to
     // the change instead.
-    const ready = deferred<void>();
+    const ready = Promise.withResolvers<void>();
     const check = ({ status }: { status?: { conditions?: { type: string; status: string }[] } }) =>
       isConditionTrue(status?.conditions, "Ready")
         ? ready.resolve()

@@ -109,7 +109,7 @@ export class NodeStatusUpdater {
     const { client, clock, log } = this.deps;
     const backsOff = client.followsClientGo && !client.isClusterStarting;
 
-    for (let delayMs = RETRY_MS; !signal.aborted; ) {
+    for (let delayMs = RETRY_MS; !signal.aborted;) {
       try {
         return await this.registerNode();
       } catch (error) {

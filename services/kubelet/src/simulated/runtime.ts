@@ -1,4 +1,4 @@
-import { type Deferred, deferred, type Timer } from "@flotilla/base";
+import type { Timer } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import {
   type ContainerConfig,
@@ -36,7 +36,7 @@ export type ContainerState =
       readonly kind: "running";
       readonly task: Task;
       readonly startedAtMs: number;
-      readonly exited: Deferred<void>;
+      readonly exited: PromiseWithResolvers<void>;
     }
   | {
       readonly kind: "exited";
@@ -257,7 +257,12 @@ export class SimulatedRuntime {
       throw new RpcError(Code.UNKNOWN, message);
     }
 
-    container.state = { kind: "running", task, startedAtMs: this.nowMs, exited: deferred() };
+    container.state = {
+      kind: "running",
+      task,
+      startedAtMs: this.nowMs,
+      exited: Promise.withResolvers(),
+    };
     observer?.started(node, sandbox.pod);
   }
 

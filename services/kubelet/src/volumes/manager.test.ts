@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { deferred } from "@flotilla/base";
 import { makePod } from "../testing/harness.ts";
 import { VolumeManager, type VolumeMounter, type VolumeSources } from "./manager.ts";
 
 test("a failed volume is reported after the others are set up, so that a retry doesn't write to them concurrently", async () => {
-  const slow = deferred<string>();
+  const slow = Promise.withResolvers<string>();
   const mounter: VolumeMounter = {
     addPod: async () => {},
     removePod: async () => {},

@@ -137,7 +137,7 @@ class Comparison {
 
   private async waitUntilStable(): Promise<void> {
     const seen = new Set<string>();
-    for (let stablePolls = 0; stablePolls < STABLE_POLLS; ) {
+    for (let stablePolls = 0; stablePolls < STABLE_POLLS;) {
       await pause(POLL_INTERVAL_MS);
       const before = seen.size;
       for (const implementation of IMPLEMENTATIONS) {

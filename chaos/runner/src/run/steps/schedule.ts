@@ -29,7 +29,7 @@ export async function runSchedule(
   const impacts: RunResult["impacts"] = [];
   const running = new Set<Promise<void>>();
   let failure: unknown;
-  for (let lastMs = clock.now(); !signal.aborted && !failure; ) {
+  for (let lastMs = clock.now(); !signal.aborted && !failure;) {
     const { dueMs, nextMs, lateMs } = planSchedule(spec, lastMs, clock.now());
     if (dueMs === undefined) {
       if (lateMs !== undefined) {

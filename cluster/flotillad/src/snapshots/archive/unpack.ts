@@ -210,7 +210,7 @@ async function writeSparse(file: Buffer, data: AsyncIterable<Buffer>): Promise<v
     let offset = 0;
     for await (const chunk of data) {
       for (const { start, end } of findDataRanges(chunk, offset)) {
-        for (let at = start; at < end; ) at += writeSync(fd, chunk, at, end - at, offset + at);
+        for (let at = start; at < end;) at += writeSync(fd, chunk, at, end - at, offset + at);
       }
       offset += chunk.length;
     }

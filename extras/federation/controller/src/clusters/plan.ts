@@ -12,16 +12,14 @@ import {
   type ResourceType,
   type Stored,
 } from "@flotilla/api";
-import { groupBy, rfc3339 } from "@flotilla/base";
+import { rfc3339 } from "@flotilla/base";
 import type { Cluster, ClusterStatus, ClusterTaintPolicy } from "@flotilla/federation-api";
 import type { FederationConfig } from "../context.ts";
 import { matchesCluster } from "../placement/select.ts";
 
 /** The result of a cluster health check. */
 export type Health =
-  | { kind: "ready" }
-  | { kind: "not-ready"; why: string }
-  | { kind: "unreachable"; why: string };
+  { kind: "ready" } | { kind: "not-ready"; why: string } | { kind: "unreachable"; why: string };
 
 /**
  * The latest health check outcome, and since when it has been unchanged, on the monotonic clock.
@@ -97,7 +95,7 @@ export function inventory(
 
   return {
     kubernetesVersion: version,
-    apiEnablements: [...groupBy(kinds, getApiVersion)]
+    apiEnablements: [...Map.groupBy(kinds, getApiVersion)]
       .map(([groupVersion, types]) => ({
         groupVersion,
         resources: types.map(({ resource, kind }) => ({ name: resource, kind })),

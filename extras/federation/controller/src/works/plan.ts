@@ -12,8 +12,7 @@ import { manifestFor } from "./manifest.ts";
 import { withOverrides } from "./overrides.ts";
 
 export type WorkAction =
-  | { kind: "create" | "update"; work: Work }
-  | { kind: "delete"; work: Stored<Work> };
+  { kind: "create" | "update"; work: Work } | { kind: "delete"; work: Stored<Work> };
 
 export interface WorksInput {
   binding: ResourceBinding;

@@ -1,4 +1,3 @@
-import { groupBy } from "@flotilla/base";
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
@@ -22,7 +21,7 @@ export const csiNodes = defineResource(CSINodes, {
     validateUpdate({ spec }, old, errors) {
       // Drivers can be added or removed, but only their volume limit is mutable. An empty list
       // equals a missing one.
-      const byName = groupBy(spec?.drivers ?? [], ({ name }) => name);
+      const byName = Map.groupBy(spec?.drivers ?? [], ({ name }) => name);
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
         for (const { allocatable: __, ...driver } of byName.get(before.name) ?? []) {
           if (!jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before })) {

@@ -1,6 +1,6 @@
-import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPublicKey, type KeyObject } from "node:crypto";
 import { type Clock, readJson } from "@flotilla/base";
-import { compactVerify, decodeJwt, decodeProtectedHeader } from "jose";
+import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK } from "jose";
 import type { JwtDocument } from "./document.ts";
 import type { Claims } from "./mapping.ts";
 
@@ -141,7 +141,7 @@ export class Issuer {
       );
     }
     const { keys = [] } = (await this.getJson(String(jwks_uri), certificateAuthority)) as {
-      keys?: JsonWebKey[];
+      keys?: JWK[];
     };
     this.keys = keys
       .filter(({ use = "sig" }) => use === "sig")
@@ -158,7 +158,7 @@ const normalizeIssuer = ({ iss }: Claims): unknown =>
  * Imports a JSON Web Key. Returns undefined for keys of a kind that Node doesn't know, since an
  * issuer may publish keys for other purposes too.
  */
-function importKey(jwk: JsonWebKey): Key | undefined {
+function importKey(jwk: JWK): Key | undefined {
   try {
     return {
       id: jwk["kid"] as string | undefined,

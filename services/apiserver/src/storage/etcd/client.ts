@@ -257,7 +257,7 @@ export class EtcdClient {
     const deadlineMs = clock.monotonic() + (isWrite ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS);
     let attempts = 1;
 
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       if (signal?.aborted) throw new RpcError(Code.CANCELLED, "context canceled");
 
       const { channel, address, backoffError } = this.endpoint;

@@ -168,7 +168,7 @@ export class Feed {
   private async load(): Promise<void> {
     const values: KeyValue[] = [];
     let revision = 0;
-    for (let key: Buffer = FIRST_KEY; ; ) {
+    for (let key: Buffer = FIRST_KEY; ;) {
       const page = await this.client.range(
         RangeRequest.create({ key, rangeEnd: KEYS_END, limit: PAGE, revision }),
       );

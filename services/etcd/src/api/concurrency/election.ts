@@ -144,7 +144,7 @@ async function observe(session: Session, prefix: string, call: StreamCall): Prom
     }
 
     send(leader);
-    for (let from = leader.mod + 1; ; ) {
+    for (let from = leader.mod + 1; ;) {
       const event = await session.next({ key: leader.key, end: undefined }, from, "any");
       if (event === "compacted" || event.version === 0) break;
       send(event);
