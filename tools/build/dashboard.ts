@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
-import type { BuildOptions, OutputFile } from "esbuild";
+import type { BuildOptions, OutputFile, Plugin } from "esbuild";
 import { ROOT, readText } from "../lib/repository.ts";
 import { writeIfChanged } from "./files.ts";
 import type { Bundler } from "./notices.ts";
@@ -36,6 +36,7 @@ const OPTIONS: BuildOptions = {
   platform: "browser",
   target: "es2024",
   minify: true,
+  charset: "utf8",
   legalComments: "none",
   jsx: "automatic",
   jsxImportSource: "preact",
@@ -82,24 +83,32 @@ export async function buildDashboard(bundler: Bundler): Promise<void> {
   writeSite(join(ROOT, "dist/dashboard"), files);
 }
 
-/**
- * Bundles a page into index.html and its assets.
- * @param scripts additional assets
- * @param values additional values, by their placeholder in the HTML
- * @param quality of Brotli, from 0 to 11. At 10, files are 2% larger, and compression takes half as
- *   long
- */
+interface PageOptions {
+  /** Additional assets. */
+  scripts?: Files;
+  /** Additional values, by their placeholder in the HTML. */
+  values?: Record<string, string>;
+  plugins?: Plugin[];
+  /** Of Brotli, from 0 to 11. At 10, files are 2% larger, and compression takes half as long. */
+  quality?: number | undefined;
+}
+
+/** Bundles a page into index.html and its assets. */
 export async function bundlePage(
   bundler: Bundler,
   page: Page,
-  scripts: Files = new Map(),
-  values: Record<string, string> = {},
-  quality: number = constants.BROTLI_MAX_QUALITY,
+  {
+    scripts = new Map(),
+    values = {},
+    plugins = [],
+    quality = constants.BROTLI_MAX_QUALITY,
+  }: PageOptions = {},
 ): Promise<Files> {
   const outputs = await bundler.bundle({
     ...OPTIONS,
     entryPoints: { main: page.script, style: STYLE, icon: ICON },
     splitting: true,
+    plugins,
     loader: { ".svg": "copy" },
     entryNames: "[name]-[hash]",
     chunkNames: "[name]-[hash]",

@@ -80,11 +80,8 @@ const nodeShims: Plugin = {
   name: "node-shims",
   setup(build) {
     // commander can also spawn subcommands, which no command does here.
-    build.onResolve({ filter: /^node:/ }, ({ path, importer }) => {
+    build.onResolve({ filter: /^node:(child_process|fs|path|process)$/ }, ({ path, importer }) => {
       if (!importer.includes("/commander/")) return undefined;
-      // It needs its own copy: as a CommonJS module it is initialized late, and other importers
-      // need theirs from the start.
-      if (path === "node:events") return { path: join(ROOT, SHIMS.events), suffix: "?commander" };
       return { path, namespace: path === "node:process" ? "process" : "empty" };
     });
     build.onLoad({ filter: /.*/, namespace: "process" }, () => ({
@@ -109,6 +106,9 @@ const nodeShims: Plugin = {
         ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") }
         : undefined,
     );
+    build.onResolve({ filter: /\/spdy\/connection\.ts$/ }, () => ({
+      path: join(ROOT, "learn/playground/src/shims/spdy.ts"),
+    }));
     build.onResolve({ filter: /\/(grpc-js-)?connection\.ts$/ }, ({ importer }) =>
       /\/packages\/rpc\/src\/(hot-path|client\/channel)\.ts$/.test(importer)
         ? { path: join(ROOT, "learn/playground/src/shims/grpc-dial.ts") }
@@ -168,15 +168,16 @@ function drillsJson(): Buffer {
 }
 
 /** For code that was written for Node.js, such as the cluster that runs in a Web Worker. */
-const WITH_SHIMS: BuildOptions = {
+const WITH_SHIMS = {
   format: "esm",
   platform: "browser",
   target: "es2024",
   minify: true,
+  charset: "utf8",
   legalComments: "none",
   inject: [join(ROOT, "learn/playground/src/shims/globals.ts")],
   plugins: [nodeShims, scriptImages, exerciseSchemas],
-};
+} satisfies BuildOptions;
 
 const bundleWithShims = (
   bundler: Bundler,
@@ -185,17 +186,45 @@ const bundleWithShims = (
 ): Promise<Buffer> => bundler.bundleFile({ ...WITH_SHIMS, entryPoints: [entry], ...options });
 
 /**
+ * Bundles a library that both the page and the cluster use, so that a browser downloads it once.
+ * @returns the asset, and the plugin that makes other assets import it
+ */
+async function bundleSharedLibrary(bundler: Bundler, name: string): Promise<[Files, Plugin]> {
+  const code = await bundleScript(bundler, fileURLToPath(import.meta.resolve(name)));
+  const file = `chunk-${name}-${contentHash(code)}.js`;
+  const plugin: Plugin = {
+    name: `shared-${name}`,
+    setup(build) {
+      const filter = new RegExp(`^${name}$`);
+      build.onResolve({ filter }, () => ({
+        path: `./${file}`,
+        external: true,
+        sideEffects: false,
+      }));
+    },
+  };
+  return [new Map([[`assets/${file}`, code]]), plugin];
+}
+
+/**
  * Bundles the cluster into its entry point, the parts that it loads on demand, such as the drill
  * runner, and the chunks that they share.
  */
-async function bundleCluster(bundler: Bundler): Promise<Files> {
+async function bundleCluster(bundler: Bundler, shared: Plugin): Promise<Files> {
   const names = {
     outdir: "/assets",
     entryNames: "cluster-main-[hash]",
     chunkNames: "cluster-[name]-[hash]",
   };
+  const plugins = [shared, ...WITH_SHIMS.plugins];
   return collectAssets(
-    await bundler.bundle({ ...WITH_SHIMS, ...names, entryPoints: [CLUSTER], splitting: true }),
+    await bundler.bundle({
+      ...WITH_SHIMS,
+      ...names,
+      plugins,
+      entryPoints: [CLUSTER],
+      splitting: true,
+    }),
   );
 }
 
@@ -251,18 +280,18 @@ async function playgroundFiles(
   source: string,
   quality?: number,
 ): Promise<Files> {
-  const scripts = await bundleCluster(bundler);
-  const chunks = [...scripts.keys()].filter((path) => path.startsWith("assets/cluster-chunk-"));
+  const [library, shared] = await bundleSharedLibrary(bundler, "marked");
+  const scripts: Files = new Map([...library, ...(await bundleCluster(bundler, shared))]);
+  const chunks = [...scripts.keys()].filter((path) => /^assets\/(cluster-)?chunk-/.test(path));
   const preloads = chunks.map((path) => `<link rel="modulepreload" href="${path}">`);
   const names = { CLUSTER: assetName(scripts, "cluster-main", ".js"), CHUNKS: preloads.join("\n") };
 
-  const files = await bundlePage(
-    bundler,
-    PLAYGROUND,
+  const files = await bundlePage(bundler, PLAYGROUND, {
     scripts,
-    { ...names, "SOURCE-URL": source },
+    values: { ...names, "SOURCE-URL": source },
+    plugins: [shared],
     quality,
-  );
+  });
 
   const labs = labsJson();
   // A saved file has the cluster as one script, without the drills.

@@ -12,7 +12,7 @@ const buf = (...args: string[]) =>
 buf("generate");
 
 // ts-proto has no option for its handling of numbers, so the files import it from wire.ts, which
-// explains why. The checks that it repeats in every message are shortened, because the playground's
+// explains why. The code that it repeats in every message is shortened, because the playground's
 // visitors download them.
 for (const file of globSync(join(src, "gen/**/*.ts"))) {
   const generated = readFileSync(file, "utf8");
@@ -22,10 +22,12 @@ for (const file of globSync(join(src, "gen/**/*.ts"))) {
       /input instanceof BinaryReader .*?previousRecursionDepth \+ 1;/gs,
       "enterMessage(input);",
     )
-    .replaceAll(
-      "(reader as any).__tsProtoDecodeDepth = previousRecursionDepth;",
-      "reader.depth--;",
-    );
+    .replaceAll("(reader as any).__tsProtoDecodeDepth = previousRecursionDepth;", "reader.depth--;")
+    // `create` only calls `fromPartial`, so one method is enough.
+    .replaceAll(/^ {2}create\(\s*base\?[^{;]*\{\n.*?^ {2}},\n/gms, "")
+    .replace("  fromPartial(object: DeepPartial<T>): T;\n", "")
+    .replaceAll(/fromPartial\(\s*(\w+: DeepPartial<\w+>),?\s*\)/g, "create($1 = {})")
+    .replaceAll(".fromPartial(", ".create(");
   const helpers = ["enterMessage", "longToNumber"].filter((name) => text.includes(`${name}(`));
   const names = ["type BinaryReader", "BinaryWriter", ...helpers].join(", ");
   const wire = relative(dirname(file), join(ROOT, "packages/rpc/src/protobuf/wire.ts"));

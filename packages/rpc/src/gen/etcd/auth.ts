@@ -102,10 +102,7 @@ export const Permission: MessageFns<Permission> = {
     }
   },
 
-  create(base?: DeepPartial<Permission>): Permission {
-    return Permission.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Permission>): Permission {
+  create(object: DeepPartial<Permission> = {}): Permission {
     const message = createBasePermission();
     message.permType = object.permType ?? 0;
     message.key = object.key ?? Buffer.alloc(0);
@@ -165,13 +162,10 @@ export const Role: MessageFns<Role> = {
     }
   },
 
-  create(base?: DeepPartial<Role>): Role {
-    return Role.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Role>): Role {
+  create(object: DeepPartial<Role> = {}): Role {
     const message = createBaseRole();
     message.name = object.name ?? Buffer.alloc(0);
-    message.keyPermission = object.keyPermission?.map((e) => Permission.fromPartial(e)) || [];
+    message.keyPermission = object.keyPermission?.map((e) => Permission.create(e)) || [];
     return message;
   },
 };
@@ -249,16 +243,13 @@ export const User: MessageFns<User> = {
     }
   },
 
-  create(base?: DeepPartial<User>): User {
-    return User.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<User>): User {
+  create(object: DeepPartial<User> = {}): User {
     const message = createBaseUser();
     message.name = object.name ?? Buffer.alloc(0);
     message.password = object.password ?? Buffer.alloc(0);
     message.roles = object.roles?.map((e) => e) || [];
     message.options = (object.options !== undefined && object.options !== null)
-      ? UserAddOptions.fromPartial(object.options)
+      ? UserAddOptions.create(object.options)
       : undefined;
     return message;
   },
@@ -304,10 +295,7 @@ export const UserAddOptions: MessageFns<UserAddOptions> = {
     }
   },
 
-  create(base?: DeepPartial<UserAddOptions>): UserAddOptions {
-    return UserAddOptions.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UserAddOptions>): UserAddOptions {
+  create(object: DeepPartial<UserAddOptions> = {}): UserAddOptions {
     const message = createBaseUserAddOptions();
     message.noPassword = object.noPassword ?? false;
     return message;
@@ -327,5 +315,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

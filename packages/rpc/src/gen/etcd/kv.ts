@@ -94,15 +94,12 @@ export const Event: MessageFns<Event> = {
     }
   },
 
-  create(base?: DeepPartial<Event>): Event {
-    return Event.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Event>): Event {
+  create(object: DeepPartial<Event> = {}): Event {
     const message = createBaseEvent();
     message.type = object.type ?? 0;
-    message.kv = (object.kv !== undefined && object.kv !== null) ? KeyValue.fromPartial(object.kv) : undefined;
+    message.kv = (object.kv !== undefined && object.kv !== null) ? KeyValue.create(object.kv) : undefined;
     message.prevKv = (object.prevKv !== undefined && object.prevKv !== null)
-      ? KeyValue.fromPartial(object.prevKv)
+      ? KeyValue.create(object.prevKv)
       : undefined;
     return message;
   },
@@ -203,10 +200,7 @@ export const KeyValue: MessageFns<KeyValue> = {
     }
   },
 
-  create(base?: DeepPartial<KeyValue>): KeyValue {
-    return KeyValue.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<KeyValue>): KeyValue {
+  create(object: DeepPartial<KeyValue> = {}): KeyValue {
     const message = createBaseKeyValue();
     message.key = object.key ?? Buffer.alloc(0);
     message.createRevision = object.createRevision ?? 0;
@@ -231,5 +225,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

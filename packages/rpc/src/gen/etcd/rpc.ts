@@ -656,10 +656,7 @@ export const AlarmMember: MessageFns<AlarmMember> = {
     }
   },
 
-  create(base?: DeepPartial<AlarmMember>): AlarmMember {
-    return AlarmMember.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AlarmMember>): AlarmMember {
+  create(object: DeepPartial<AlarmMember> = {}): AlarmMember {
     const message = createBaseAlarmMember();
     message.memberID = object.memberID ?? "0";
     message.alarm = object.alarm ?? 0;
@@ -729,10 +726,7 @@ export const AlarmRequest: MessageFns<AlarmRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AlarmRequest>): AlarmRequest {
-    return AlarmRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AlarmRequest>): AlarmRequest {
+  create(object: DeepPartial<AlarmRequest> = {}): AlarmRequest {
     const message = createBaseAlarmRequest();
     message.action = object.action ?? 0;
     message.memberID = object.memberID ?? "0";
@@ -792,15 +786,12 @@ export const AlarmResponse: MessageFns<AlarmResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AlarmResponse>): AlarmResponse {
-    return AlarmResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AlarmResponse>): AlarmResponse {
+  create(object: DeepPartial<AlarmResponse> = {}): AlarmResponse {
     const message = createBaseAlarmResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.alarms = object.alarms?.map((e) => AlarmMember.fromPartial(e)) || [];
+    message.alarms = object.alarms?.map((e) => AlarmMember.create(e)) || [];
     return message;
   },
 };
@@ -834,10 +825,7 @@ export const AuthDisableRequest: MessageFns<AuthDisableRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthDisableRequest>): AuthDisableRequest {
-    return AuthDisableRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AuthDisableRequest>): AuthDisableRequest {
+  create(_: DeepPartial<AuthDisableRequest> = {}): AuthDisableRequest {
     const message = createBaseAuthDisableRequest();
     return message;
   },
@@ -883,13 +871,10 @@ export const AuthDisableResponse: MessageFns<AuthDisableResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthDisableResponse>): AuthDisableResponse {
-    return AuthDisableResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthDisableResponse>): AuthDisableResponse {
+  create(object: DeepPartial<AuthDisableResponse> = {}): AuthDisableResponse {
     const message = createBaseAuthDisableResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -924,10 +909,7 @@ export const AuthEnableRequest: MessageFns<AuthEnableRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthEnableRequest>): AuthEnableRequest {
-    return AuthEnableRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AuthEnableRequest>): AuthEnableRequest {
+  create(_: DeepPartial<AuthEnableRequest> = {}): AuthEnableRequest {
     const message = createBaseAuthEnableRequest();
     return message;
   },
@@ -973,13 +955,10 @@ export const AuthEnableResponse: MessageFns<AuthEnableResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthEnableResponse>): AuthEnableResponse {
-    return AuthEnableResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthEnableResponse>): AuthEnableResponse {
+  create(object: DeepPartial<AuthEnableResponse> = {}): AuthEnableResponse {
     const message = createBaseAuthEnableResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1025,10 +1004,7 @@ export const AuthRoleAddRequest: MessageFns<AuthRoleAddRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleAddRequest>): AuthRoleAddRequest {
-    return AuthRoleAddRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleAddRequest>): AuthRoleAddRequest {
+  create(object: DeepPartial<AuthRoleAddRequest> = {}): AuthRoleAddRequest {
     const message = createBaseAuthRoleAddRequest();
     message.name = object.name ?? "";
     return message;
@@ -1075,13 +1051,10 @@ export const AuthRoleAddResponse: MessageFns<AuthRoleAddResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleAddResponse>): AuthRoleAddResponse {
-    return AuthRoleAddResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleAddResponse>): AuthRoleAddResponse {
+  create(object: DeepPartial<AuthRoleAddResponse> = {}): AuthRoleAddResponse {
     const message = createBaseAuthRoleAddResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1127,10 +1100,7 @@ export const AuthRoleDeleteRequest: MessageFns<AuthRoleDeleteRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleDeleteRequest>): AuthRoleDeleteRequest {
-    return AuthRoleDeleteRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleDeleteRequest>): AuthRoleDeleteRequest {
+  create(object: DeepPartial<AuthRoleDeleteRequest> = {}): AuthRoleDeleteRequest {
     const message = createBaseAuthRoleDeleteRequest();
     message.role = object.role ?? "";
     return message;
@@ -1177,13 +1147,10 @@ export const AuthRoleDeleteResponse: MessageFns<AuthRoleDeleteResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleDeleteResponse>): AuthRoleDeleteResponse {
-    return AuthRoleDeleteResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleDeleteResponse>): AuthRoleDeleteResponse {
+  create(object: DeepPartial<AuthRoleDeleteResponse> = {}): AuthRoleDeleteResponse {
     const message = createBaseAuthRoleDeleteResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1229,10 +1196,7 @@ export const AuthRoleGetRequest: MessageFns<AuthRoleGetRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleGetRequest>): AuthRoleGetRequest {
-    return AuthRoleGetRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleGetRequest>): AuthRoleGetRequest {
+  create(object: DeepPartial<AuthRoleGetRequest> = {}): AuthRoleGetRequest {
     const message = createBaseAuthRoleGetRequest();
     message.role = object.role ?? "";
     return message;
@@ -1290,15 +1254,12 @@ export const AuthRoleGetResponse: MessageFns<AuthRoleGetResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleGetResponse>): AuthRoleGetResponse {
-    return AuthRoleGetResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleGetResponse>): AuthRoleGetResponse {
+  create(object: DeepPartial<AuthRoleGetResponse> = {}): AuthRoleGetResponse {
     const message = createBaseAuthRoleGetResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.perm = object.perm?.map((e) => Permission.fromPartial(e)) || [];
+    message.perm = object.perm?.map((e) => Permission.create(e)) || [];
     return message;
   },
 };
@@ -1354,14 +1315,11 @@ export const AuthRoleGrantPermissionRequest: MessageFns<AuthRoleGrantPermissionR
     }
   },
 
-  create(base?: DeepPartial<AuthRoleGrantPermissionRequest>): AuthRoleGrantPermissionRequest {
-    return AuthRoleGrantPermissionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleGrantPermissionRequest>): AuthRoleGrantPermissionRequest {
+  create(object: DeepPartial<AuthRoleGrantPermissionRequest> = {}): AuthRoleGrantPermissionRequest {
     const message = createBaseAuthRoleGrantPermissionRequest();
     message.name = object.name ?? "";
     message.perm = (object.perm !== undefined && object.perm !== null)
-      ? Permission.fromPartial(object.perm)
+      ? Permission.create(object.perm)
       : undefined;
     return message;
   },
@@ -1407,13 +1365,10 @@ export const AuthRoleGrantPermissionResponse: MessageFns<AuthRoleGrantPermission
     }
   },
 
-  create(base?: DeepPartial<AuthRoleGrantPermissionResponse>): AuthRoleGrantPermissionResponse {
-    return AuthRoleGrantPermissionResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleGrantPermissionResponse>): AuthRoleGrantPermissionResponse {
+  create(object: DeepPartial<AuthRoleGrantPermissionResponse> = {}): AuthRoleGrantPermissionResponse {
     const message = createBaseAuthRoleGrantPermissionResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1448,10 +1403,7 @@ export const AuthRoleListRequest: MessageFns<AuthRoleListRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleListRequest>): AuthRoleListRequest {
-    return AuthRoleListRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AuthRoleListRequest>): AuthRoleListRequest {
+  create(_: DeepPartial<AuthRoleListRequest> = {}): AuthRoleListRequest {
     const message = createBaseAuthRoleListRequest();
     return message;
   },
@@ -1508,13 +1460,10 @@ export const AuthRoleListResponse: MessageFns<AuthRoleListResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthRoleListResponse>): AuthRoleListResponse {
-    return AuthRoleListResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleListResponse>): AuthRoleListResponse {
+  create(object: DeepPartial<AuthRoleListResponse> = {}): AuthRoleListResponse {
     const message = createBaseAuthRoleListResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.roles = object.roles?.map((e) => e) || [];
     return message;
@@ -1583,10 +1532,7 @@ export const AuthRoleRevokePermissionRequest: MessageFns<AuthRoleRevokePermissio
     }
   },
 
-  create(base?: DeepPartial<AuthRoleRevokePermissionRequest>): AuthRoleRevokePermissionRequest {
-    return AuthRoleRevokePermissionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleRevokePermissionRequest>): AuthRoleRevokePermissionRequest {
+  create(object: DeepPartial<AuthRoleRevokePermissionRequest> = {}): AuthRoleRevokePermissionRequest {
     const message = createBaseAuthRoleRevokePermissionRequest();
     message.role = object.role ?? "";
     message.key = object.key ?? Buffer.alloc(0);
@@ -1635,13 +1581,10 @@ export const AuthRoleRevokePermissionResponse: MessageFns<AuthRoleRevokePermissi
     }
   },
 
-  create(base?: DeepPartial<AuthRoleRevokePermissionResponse>): AuthRoleRevokePermissionResponse {
-    return AuthRoleRevokePermissionResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthRoleRevokePermissionResponse>): AuthRoleRevokePermissionResponse {
+  create(object: DeepPartial<AuthRoleRevokePermissionResponse> = {}): AuthRoleRevokePermissionResponse {
     const message = createBaseAuthRoleRevokePermissionResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1676,10 +1619,7 @@ export const AuthStatusRequest: MessageFns<AuthStatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthStatusRequest>): AuthStatusRequest {
-    return AuthStatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AuthStatusRequest>): AuthStatusRequest {
+  create(_: DeepPartial<AuthStatusRequest> = {}): AuthStatusRequest {
     const message = createBaseAuthStatusRequest();
     return message;
   },
@@ -1747,13 +1687,10 @@ export const AuthStatusResponse: MessageFns<AuthStatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthStatusResponse>): AuthStatusResponse {
-    return AuthStatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthStatusResponse>): AuthStatusResponse {
+  create(object: DeepPartial<AuthStatusResponse> = {}): AuthStatusResponse {
     const message = createBaseAuthStatusResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.enabled = object.enabled ?? false;
     message.authRevision = object.authRevision ?? 0;
@@ -1834,15 +1771,12 @@ export const AuthUserAddRequest: MessageFns<AuthUserAddRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserAddRequest>): AuthUserAddRequest {
-    return AuthUserAddRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserAddRequest>): AuthUserAddRequest {
+  create(object: DeepPartial<AuthUserAddRequest> = {}): AuthUserAddRequest {
     const message = createBaseAuthUserAddRequest();
     message.name = object.name ?? "";
     message.password = object.password ?? "";
     message.options = (object.options !== undefined && object.options !== null)
-      ? UserAddOptions.fromPartial(object.options)
+      ? UserAddOptions.create(object.options)
       : undefined;
     message.hashedPassword = object.hashedPassword ?? "";
     return message;
@@ -1889,13 +1823,10 @@ export const AuthUserAddResponse: MessageFns<AuthUserAddResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserAddResponse>): AuthUserAddResponse {
-    return AuthUserAddResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserAddResponse>): AuthUserAddResponse {
+  create(object: DeepPartial<AuthUserAddResponse> = {}): AuthUserAddResponse {
     const message = createBaseAuthUserAddResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -1963,10 +1894,7 @@ export const AuthUserChangePasswordRequest: MessageFns<AuthUserChangePasswordReq
     }
   },
 
-  create(base?: DeepPartial<AuthUserChangePasswordRequest>): AuthUserChangePasswordRequest {
-    return AuthUserChangePasswordRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserChangePasswordRequest>): AuthUserChangePasswordRequest {
+  create(object: DeepPartial<AuthUserChangePasswordRequest> = {}): AuthUserChangePasswordRequest {
     const message = createBaseAuthUserChangePasswordRequest();
     message.name = object.name ?? "";
     message.password = object.password ?? "";
@@ -2015,13 +1943,10 @@ export const AuthUserChangePasswordResponse: MessageFns<AuthUserChangePasswordRe
     }
   },
 
-  create(base?: DeepPartial<AuthUserChangePasswordResponse>): AuthUserChangePasswordResponse {
-    return AuthUserChangePasswordResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserChangePasswordResponse>): AuthUserChangePasswordResponse {
+  create(object: DeepPartial<AuthUserChangePasswordResponse> = {}): AuthUserChangePasswordResponse {
     const message = createBaseAuthUserChangePasswordResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -2067,10 +1992,7 @@ export const AuthUserDeleteRequest: MessageFns<AuthUserDeleteRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserDeleteRequest>): AuthUserDeleteRequest {
-    return AuthUserDeleteRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserDeleteRequest>): AuthUserDeleteRequest {
+  create(object: DeepPartial<AuthUserDeleteRequest> = {}): AuthUserDeleteRequest {
     const message = createBaseAuthUserDeleteRequest();
     message.name = object.name ?? "";
     return message;
@@ -2117,13 +2039,10 @@ export const AuthUserDeleteResponse: MessageFns<AuthUserDeleteResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserDeleteResponse>): AuthUserDeleteResponse {
-    return AuthUserDeleteResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserDeleteResponse>): AuthUserDeleteResponse {
+  create(object: DeepPartial<AuthUserDeleteResponse> = {}): AuthUserDeleteResponse {
     const message = createBaseAuthUserDeleteResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -2169,10 +2088,7 @@ export const AuthUserGetRequest: MessageFns<AuthUserGetRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserGetRequest>): AuthUserGetRequest {
-    return AuthUserGetRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserGetRequest>): AuthUserGetRequest {
+  create(object: DeepPartial<AuthUserGetRequest> = {}): AuthUserGetRequest {
     const message = createBaseAuthUserGetRequest();
     message.name = object.name ?? "";
     return message;
@@ -2230,13 +2146,10 @@ export const AuthUserGetResponse: MessageFns<AuthUserGetResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserGetResponse>): AuthUserGetResponse {
-    return AuthUserGetResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserGetResponse>): AuthUserGetResponse {
+  create(object: DeepPartial<AuthUserGetResponse> = {}): AuthUserGetResponse {
     const message = createBaseAuthUserGetResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.roles = object.roles?.map((e) => e) || [];
     return message;
@@ -2294,10 +2207,7 @@ export const AuthUserGrantRoleRequest: MessageFns<AuthUserGrantRoleRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserGrantRoleRequest>): AuthUserGrantRoleRequest {
-    return AuthUserGrantRoleRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserGrantRoleRequest>): AuthUserGrantRoleRequest {
+  create(object: DeepPartial<AuthUserGrantRoleRequest> = {}): AuthUserGrantRoleRequest {
     const message = createBaseAuthUserGrantRoleRequest();
     message.user = object.user ?? "";
     message.role = object.role ?? "";
@@ -2345,13 +2255,10 @@ export const AuthUserGrantRoleResponse: MessageFns<AuthUserGrantRoleResponse> = 
     }
   },
 
-  create(base?: DeepPartial<AuthUserGrantRoleResponse>): AuthUserGrantRoleResponse {
-    return AuthUserGrantRoleResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserGrantRoleResponse>): AuthUserGrantRoleResponse {
+  create(object: DeepPartial<AuthUserGrantRoleResponse> = {}): AuthUserGrantRoleResponse {
     const message = createBaseAuthUserGrantRoleResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -2386,10 +2293,7 @@ export const AuthUserListRequest: MessageFns<AuthUserListRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserListRequest>): AuthUserListRequest {
-    return AuthUserListRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AuthUserListRequest>): AuthUserListRequest {
+  create(_: DeepPartial<AuthUserListRequest> = {}): AuthUserListRequest {
     const message = createBaseAuthUserListRequest();
     return message;
   },
@@ -2446,13 +2350,10 @@ export const AuthUserListResponse: MessageFns<AuthUserListResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthUserListResponse>): AuthUserListResponse {
-    return AuthUserListResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserListResponse>): AuthUserListResponse {
+  create(object: DeepPartial<AuthUserListResponse> = {}): AuthUserListResponse {
     const message = createBaseAuthUserListResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.users = object.users?.map((e) => e) || [];
     return message;
@@ -2510,10 +2411,7 @@ export const AuthUserRevokeRoleRequest: MessageFns<AuthUserRevokeRoleRequest> = 
     }
   },
 
-  create(base?: DeepPartial<AuthUserRevokeRoleRequest>): AuthUserRevokeRoleRequest {
-    return AuthUserRevokeRoleRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserRevokeRoleRequest>): AuthUserRevokeRoleRequest {
+  create(object: DeepPartial<AuthUserRevokeRoleRequest> = {}): AuthUserRevokeRoleRequest {
     const message = createBaseAuthUserRevokeRoleRequest();
     message.name = object.name ?? "";
     message.role = object.role ?? "";
@@ -2561,13 +2459,10 @@ export const AuthUserRevokeRoleResponse: MessageFns<AuthUserRevokeRoleResponse> 
     }
   },
 
-  create(base?: DeepPartial<AuthUserRevokeRoleResponse>): AuthUserRevokeRoleResponse {
-    return AuthUserRevokeRoleResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthUserRevokeRoleResponse>): AuthUserRevokeRoleResponse {
+  create(object: DeepPartial<AuthUserRevokeRoleResponse> = {}): AuthUserRevokeRoleResponse {
     const message = createBaseAuthUserRevokeRoleResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -2624,10 +2519,7 @@ export const AuthenticateRequest: MessageFns<AuthenticateRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AuthenticateRequest>): AuthenticateRequest {
-    return AuthenticateRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthenticateRequest>): AuthenticateRequest {
+  create(object: DeepPartial<AuthenticateRequest> = {}): AuthenticateRequest {
     const message = createBaseAuthenticateRequest();
     message.name = object.name ?? "";
     message.password = object.password ?? "";
@@ -2686,13 +2578,10 @@ export const AuthenticateResponse: MessageFns<AuthenticateResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AuthenticateResponse>): AuthenticateResponse {
-    return AuthenticateResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthenticateResponse>): AuthenticateResponse {
+  create(object: DeepPartial<AuthenticateResponse> = {}): AuthenticateResponse {
     const message = createBaseAuthenticateResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.token = object.token ?? "";
     return message;
@@ -2750,10 +2639,7 @@ export const CompactionRequest: MessageFns<CompactionRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CompactionRequest>): CompactionRequest {
-    return CompactionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CompactionRequest>): CompactionRequest {
+  create(object: DeepPartial<CompactionRequest> = {}): CompactionRequest {
     const message = createBaseCompactionRequest();
     message.revision = object.revision ?? 0;
     message.physical = object.physical ?? false;
@@ -2801,13 +2687,10 @@ export const CompactionResponse: MessageFns<CompactionResponse> = {
     }
   },
 
-  create(base?: DeepPartial<CompactionResponse>): CompactionResponse {
-    return CompactionResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CompactionResponse>): CompactionResponse {
+  create(object: DeepPartial<CompactionResponse> = {}): CompactionResponse {
     const message = createBaseCompactionResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -2943,10 +2826,7 @@ export const Compare: MessageFns<Compare> = {
     }
   },
 
-  create(base?: DeepPartial<Compare>): Compare {
-    return Compare.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Compare>): Compare {
+  create(object: DeepPartial<Compare> = {}): Compare {
     const message = createBaseCompare();
     message.result = object.result ?? 0;
     message.target = object.target ?? 0;
@@ -3017,10 +2897,7 @@ export const DefragmentRequest: MessageFns<DefragmentRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DefragmentRequest>): DefragmentRequest {
-    return DefragmentRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<DefragmentRequest>): DefragmentRequest {
+  create(_: DeepPartial<DefragmentRequest> = {}): DefragmentRequest {
     const message = createBaseDefragmentRequest();
     return message;
   },
@@ -3066,13 +2943,10 @@ export const DefragmentResponse: MessageFns<DefragmentResponse> = {
     }
   },
 
-  create(base?: DeepPartial<DefragmentResponse>): DefragmentResponse {
-    return DefragmentResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DefragmentResponse>): DefragmentResponse {
+  create(object: DeepPartial<DefragmentResponse> = {}): DefragmentResponse {
     const message = createBaseDefragmentResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -3140,10 +3014,7 @@ export const DeleteRangeRequest: MessageFns<DeleteRangeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DeleteRangeRequest>): DeleteRangeRequest {
-    return DeleteRangeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeleteRangeRequest>): DeleteRangeRequest {
+  create(object: DeepPartial<DeleteRangeRequest> = {}): DeleteRangeRequest {
     const message = createBaseDeleteRangeRequest();
     message.key = object.key ?? Buffer.alloc(0);
     message.rangeEnd = object.rangeEnd ?? Buffer.alloc(0);
@@ -3214,16 +3085,13 @@ export const DeleteRangeResponse: MessageFns<DeleteRangeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<DeleteRangeResponse>): DeleteRangeResponse {
-    return DeleteRangeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeleteRangeResponse>): DeleteRangeResponse {
+  create(object: DeepPartial<DeleteRangeResponse> = {}): DeleteRangeResponse {
     const message = createBaseDeleteRangeResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.deleted = object.deleted ?? 0;
-    message.prevKvs = object.prevKvs?.map((e) => KeyValue.fromPartial(e)) || [];
+    message.prevKvs = object.prevKvs?.map((e) => KeyValue.create(e)) || [];
     return message;
   },
 };
@@ -3279,10 +3147,7 @@ export const DowngradeRequest: MessageFns<DowngradeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DowngradeRequest>): DowngradeRequest {
-    return DowngradeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DowngradeRequest>): DowngradeRequest {
+  create(object: DeepPartial<DowngradeRequest> = {}): DowngradeRequest {
     const message = createBaseDowngradeRequest();
     message.action = object.action ?? 0;
     message.version = object.version ?? "";
@@ -3341,13 +3206,10 @@ export const DowngradeResponse: MessageFns<DowngradeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<DowngradeResponse>): DowngradeResponse {
-    return DowngradeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DowngradeResponse>): DowngradeResponse {
+  create(object: DeepPartial<DowngradeResponse> = {}): DowngradeResponse {
     const message = createBaseDowngradeResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.version = object.version ?? "";
     return message;
@@ -3394,10 +3256,7 @@ export const HashKVRequest: MessageFns<HashKVRequest> = {
     }
   },
 
-  create(base?: DeepPartial<HashKVRequest>): HashKVRequest {
-    return HashKVRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HashKVRequest>): HashKVRequest {
+  create(object: DeepPartial<HashKVRequest> = {}): HashKVRequest {
     const message = createBaseHashKVRequest();
     message.revision = object.revision ?? 0;
     return message;
@@ -3466,13 +3325,10 @@ export const HashKVResponse: MessageFns<HashKVResponse> = {
     }
   },
 
-  create(base?: DeepPartial<HashKVResponse>): HashKVResponse {
-    return HashKVResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HashKVResponse>): HashKVResponse {
+  create(object: DeepPartial<HashKVResponse> = {}): HashKVResponse {
     const message = createBaseHashKVResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.hash = object.hash ?? 0;
     message.compactRevision = object.compactRevision ?? 0;
@@ -3509,10 +3365,7 @@ export const HashRequest: MessageFns<HashRequest> = {
     }
   },
 
-  create(base?: DeepPartial<HashRequest>): HashRequest {
-    return HashRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<HashRequest>): HashRequest {
+  create(_: DeepPartial<HashRequest> = {}): HashRequest {
     const message = createBaseHashRequest();
     return message;
   },
@@ -3569,13 +3422,10 @@ export const HashResponse: MessageFns<HashResponse> = {
     }
   },
 
-  create(base?: DeepPartial<HashResponse>): HashResponse {
-    return HashResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HashResponse>): HashResponse {
+  create(object: DeepPartial<HashResponse> = {}): HashResponse {
     const message = createBaseHashResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.hash = object.hash ?? 0;
     return message;
@@ -3633,10 +3483,7 @@ export const LeaseCheckpoint: MessageFns<LeaseCheckpoint> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseCheckpoint>): LeaseCheckpoint {
-    return LeaseCheckpoint.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseCheckpoint>): LeaseCheckpoint {
+  create(object: DeepPartial<LeaseCheckpoint> = {}): LeaseCheckpoint {
     const message = createBaseLeaseCheckpoint();
     message.ID = object.ID ?? "0";
     message.remainingTTL = object.remainingTTL ?? 0;
@@ -3684,12 +3531,9 @@ export const LeaseCheckpointRequest: MessageFns<LeaseCheckpointRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseCheckpointRequest>): LeaseCheckpointRequest {
-    return LeaseCheckpointRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseCheckpointRequest>): LeaseCheckpointRequest {
+  create(object: DeepPartial<LeaseCheckpointRequest> = {}): LeaseCheckpointRequest {
     const message = createBaseLeaseCheckpointRequest();
-    message.checkpoints = object.checkpoints?.map((e) => LeaseCheckpoint.fromPartial(e)) || [];
+    message.checkpoints = object.checkpoints?.map((e) => LeaseCheckpoint.create(e)) || [];
     return message;
   },
 };
@@ -3734,13 +3578,10 @@ export const LeaseCheckpointResponse: MessageFns<LeaseCheckpointResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseCheckpointResponse>): LeaseCheckpointResponse {
-    return LeaseCheckpointResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseCheckpointResponse>): LeaseCheckpointResponse {
+  create(object: DeepPartial<LeaseCheckpointResponse> = {}): LeaseCheckpointResponse {
     const message = createBaseLeaseCheckpointResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -3797,10 +3638,7 @@ export const LeaseGrantRequest: MessageFns<LeaseGrantRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseGrantRequest>): LeaseGrantRequest {
-    return LeaseGrantRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseGrantRequest>): LeaseGrantRequest {
+  create(object: DeepPartial<LeaseGrantRequest> = {}): LeaseGrantRequest {
     const message = createBaseLeaseGrantRequest();
     message.TTL = object.TTL ?? 0;
     message.ID = object.ID ?? "0";
@@ -3881,13 +3719,10 @@ export const LeaseGrantResponse: MessageFns<LeaseGrantResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseGrantResponse>): LeaseGrantResponse {
-    return LeaseGrantResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseGrantResponse>): LeaseGrantResponse {
+  create(object: DeepPartial<LeaseGrantResponse> = {}): LeaseGrantResponse {
     const message = createBaseLeaseGrantResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.ID = object.ID ?? "0";
     message.TTL = object.TTL ?? 0;
@@ -3936,10 +3771,7 @@ export const LeaseKeepAliveRequest: MessageFns<LeaseKeepAliveRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseKeepAliveRequest>): LeaseKeepAliveRequest {
-    return LeaseKeepAliveRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseKeepAliveRequest>): LeaseKeepAliveRequest {
+  create(object: DeepPartial<LeaseKeepAliveRequest> = {}): LeaseKeepAliveRequest {
     const message = createBaseLeaseKeepAliveRequest();
     message.ID = object.ID ?? "0";
     return message;
@@ -4008,13 +3840,10 @@ export const LeaseKeepAliveResponse: MessageFns<LeaseKeepAliveResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseKeepAliveResponse>): LeaseKeepAliveResponse {
-    return LeaseKeepAliveResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseKeepAliveResponse>): LeaseKeepAliveResponse {
+  create(object: DeepPartial<LeaseKeepAliveResponse> = {}): LeaseKeepAliveResponse {
     const message = createBaseLeaseKeepAliveResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.ID = object.ID ?? "0";
     message.TTL = object.TTL ?? 0;
@@ -4051,10 +3880,7 @@ export const LeaseLeasesRequest: MessageFns<LeaseLeasesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseLeasesRequest>): LeaseLeasesRequest {
-    return LeaseLeasesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<LeaseLeasesRequest>): LeaseLeasesRequest {
+  create(_: DeepPartial<LeaseLeasesRequest> = {}): LeaseLeasesRequest {
     const message = createBaseLeaseLeasesRequest();
     return message;
   },
@@ -4111,15 +3937,12 @@ export const LeaseLeasesResponse: MessageFns<LeaseLeasesResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseLeasesResponse>): LeaseLeasesResponse {
-    return LeaseLeasesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseLeasesResponse>): LeaseLeasesResponse {
+  create(object: DeepPartial<LeaseLeasesResponse> = {}): LeaseLeasesResponse {
     const message = createBaseLeaseLeasesResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.leases = object.leases?.map((e) => LeaseStatus.fromPartial(e)) || [];
+    message.leases = object.leases?.map((e) => LeaseStatus.create(e)) || [];
     return message;
   },
 };
@@ -4164,10 +3987,7 @@ export const LeaseRevokeRequest: MessageFns<LeaseRevokeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseRevokeRequest>): LeaseRevokeRequest {
-    return LeaseRevokeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseRevokeRequest>): LeaseRevokeRequest {
+  create(object: DeepPartial<LeaseRevokeRequest> = {}): LeaseRevokeRequest {
     const message = createBaseLeaseRevokeRequest();
     message.ID = object.ID ?? "0";
     return message;
@@ -4214,13 +4034,10 @@ export const LeaseRevokeResponse: MessageFns<LeaseRevokeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseRevokeResponse>): LeaseRevokeResponse {
-    return LeaseRevokeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseRevokeResponse>): LeaseRevokeResponse {
+  create(object: DeepPartial<LeaseRevokeResponse> = {}): LeaseRevokeResponse {
     const message = createBaseLeaseRevokeResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -4266,10 +4083,7 @@ export const LeaseStatus: MessageFns<LeaseStatus> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseStatus>): LeaseStatus {
-    return LeaseStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseStatus>): LeaseStatus {
+  create(object: DeepPartial<LeaseStatus> = {}): LeaseStatus {
     const message = createBaseLeaseStatus();
     message.ID = object.ID ?? "0";
     return message;
@@ -4327,10 +4141,7 @@ export const LeaseTimeToLiveRequest: MessageFns<LeaseTimeToLiveRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseTimeToLiveRequest>): LeaseTimeToLiveRequest {
-    return LeaseTimeToLiveRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseTimeToLiveRequest>): LeaseTimeToLiveRequest {
+  create(object: DeepPartial<LeaseTimeToLiveRequest> = {}): LeaseTimeToLiveRequest {
     const message = createBaseLeaseTimeToLiveRequest();
     message.ID = object.ID ?? "0";
     message.keys = object.keys ?? false;
@@ -4422,13 +4233,10 @@ export const LeaseTimeToLiveResponse: MessageFns<LeaseTimeToLiveResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseTimeToLiveResponse>): LeaseTimeToLiveResponse {
-    return LeaseTimeToLiveResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseTimeToLiveResponse>): LeaseTimeToLiveResponse {
+  create(object: DeepPartial<LeaseTimeToLiveResponse> = {}): LeaseTimeToLiveResponse {
     const message = createBaseLeaseTimeToLiveResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.ID = object.ID ?? "0";
     message.TTL = object.TTL ?? 0;
@@ -4522,10 +4330,7 @@ export const Member: MessageFns<Member> = {
     }
   },
 
-  create(base?: DeepPartial<Member>): Member {
-    return Member.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Member>): Member {
+  create(object: DeepPartial<Member> = {}): Member {
     const message = createBaseMember();
     message.ID = object.ID ?? "0";
     message.name = object.name ?? "";
@@ -4587,10 +4392,7 @@ export const MemberAddRequest: MessageFns<MemberAddRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MemberAddRequest>): MemberAddRequest {
-    return MemberAddRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberAddRequest>): MemberAddRequest {
+  create(object: DeepPartial<MemberAddRequest> = {}): MemberAddRequest {
     const message = createBaseMemberAddRequest();
     message.peerURLs = object.peerURLs?.map((e) => e) || [];
     message.isLearner = object.isLearner ?? false;
@@ -4660,18 +4462,15 @@ export const MemberAddResponse: MessageFns<MemberAddResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MemberAddResponse>): MemberAddResponse {
-    return MemberAddResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberAddResponse>): MemberAddResponse {
+  create(object: DeepPartial<MemberAddResponse> = {}): MemberAddResponse {
     const message = createBaseMemberAddResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.member = (object.member !== undefined && object.member !== null)
-      ? Member.fromPartial(object.member)
+      ? Member.create(object.member)
       : undefined;
-    message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => Member.create(e)) || [];
     return message;
   },
 };
@@ -4716,10 +4515,7 @@ export const MemberListRequest: MessageFns<MemberListRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MemberListRequest>): MemberListRequest {
-    return MemberListRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberListRequest>): MemberListRequest {
+  create(object: DeepPartial<MemberListRequest> = {}): MemberListRequest {
     const message = createBaseMemberListRequest();
     message.linearizable = object.linearizable ?? false;
     return message;
@@ -4777,15 +4573,12 @@ export const MemberListResponse: MessageFns<MemberListResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MemberListResponse>): MemberListResponse {
-    return MemberListResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberListResponse>): MemberListResponse {
+  create(object: DeepPartial<MemberListResponse> = {}): MemberListResponse {
     const message = createBaseMemberListResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => Member.create(e)) || [];
     return message;
   },
 };
@@ -4830,10 +4623,7 @@ export const MemberPromoteRequest: MessageFns<MemberPromoteRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MemberPromoteRequest>): MemberPromoteRequest {
-    return MemberPromoteRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberPromoteRequest>): MemberPromoteRequest {
+  create(object: DeepPartial<MemberPromoteRequest> = {}): MemberPromoteRequest {
     const message = createBaseMemberPromoteRequest();
     message.ID = object.ID ?? "0";
     return message;
@@ -4891,15 +4681,12 @@ export const MemberPromoteResponse: MessageFns<MemberPromoteResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MemberPromoteResponse>): MemberPromoteResponse {
-    return MemberPromoteResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberPromoteResponse>): MemberPromoteResponse {
+  create(object: DeepPartial<MemberPromoteResponse> = {}): MemberPromoteResponse {
     const message = createBaseMemberPromoteResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => Member.create(e)) || [];
     return message;
   },
 };
@@ -4944,10 +4731,7 @@ export const MemberRemoveRequest: MessageFns<MemberRemoveRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MemberRemoveRequest>): MemberRemoveRequest {
-    return MemberRemoveRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberRemoveRequest>): MemberRemoveRequest {
+  create(object: DeepPartial<MemberRemoveRequest> = {}): MemberRemoveRequest {
     const message = createBaseMemberRemoveRequest();
     message.ID = object.ID ?? "0";
     return message;
@@ -5005,15 +4789,12 @@ export const MemberRemoveResponse: MessageFns<MemberRemoveResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MemberRemoveResponse>): MemberRemoveResponse {
-    return MemberRemoveResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberRemoveResponse>): MemberRemoveResponse {
+  create(object: DeepPartial<MemberRemoveResponse> = {}): MemberRemoveResponse {
     const message = createBaseMemberRemoveResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => Member.create(e)) || [];
     return message;
   },
 };
@@ -5069,10 +4850,7 @@ export const MemberUpdateRequest: MessageFns<MemberUpdateRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MemberUpdateRequest>): MemberUpdateRequest {
-    return MemberUpdateRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberUpdateRequest>): MemberUpdateRequest {
+  create(object: DeepPartial<MemberUpdateRequest> = {}): MemberUpdateRequest {
     const message = createBaseMemberUpdateRequest();
     message.ID = object.ID ?? "0";
     message.peerURLs = object.peerURLs?.map((e) => e) || [];
@@ -5131,15 +4909,12 @@ export const MemberUpdateResponse: MessageFns<MemberUpdateResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MemberUpdateResponse>): MemberUpdateResponse {
-    return MemberUpdateResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemberUpdateResponse>): MemberUpdateResponse {
+  create(object: DeepPartial<MemberUpdateResponse> = {}): MemberUpdateResponse {
     const message = createBaseMemberUpdateResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => Member.create(e)) || [];
     return message;
   },
 };
@@ -5184,10 +4959,7 @@ export const MoveLeaderRequest: MessageFns<MoveLeaderRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MoveLeaderRequest>): MoveLeaderRequest {
-    return MoveLeaderRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MoveLeaderRequest>): MoveLeaderRequest {
+  create(object: DeepPartial<MoveLeaderRequest> = {}): MoveLeaderRequest {
     const message = createBaseMoveLeaderRequest();
     message.targetID = object.targetID ?? "0";
     return message;
@@ -5234,13 +5006,10 @@ export const MoveLeaderResponse: MessageFns<MoveLeaderResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MoveLeaderResponse>): MoveLeaderResponse {
-    return MoveLeaderResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MoveLeaderResponse>): MoveLeaderResponse {
+  create(object: DeepPartial<MoveLeaderResponse> = {}): MoveLeaderResponse {
     const message = createBaseMoveLeaderResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -5348,10 +5117,7 @@ export const PutRequest: MessageFns<PutRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PutRequest>): PutRequest {
-    return PutRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PutRequest>): PutRequest {
+  create(object: DeepPartial<PutRequest> = {}): PutRequest {
     const message = createBasePutRequest();
     message.key = object.key ?? Buffer.alloc(0);
     message.value = object.value ?? Buffer.alloc(0);
@@ -5414,16 +5180,13 @@ export const PutResponse: MessageFns<PutResponse> = {
     }
   },
 
-  create(base?: DeepPartial<PutResponse>): PutResponse {
-    return PutResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PutResponse>): PutResponse {
+  create(object: DeepPartial<PutResponse> = {}): PutResponse {
     const message = createBasePutResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.prevKv = (object.prevKv !== undefined && object.prevKv !== null)
-      ? KeyValue.fromPartial(object.prevKv)
+      ? KeyValue.create(object.prevKv)
       : undefined;
     return message;
   },
@@ -5615,10 +5378,7 @@ export const RangeRequest: MessageFns<RangeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RangeRequest>): RangeRequest {
-    return RangeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RangeRequest>): RangeRequest {
+  create(object: DeepPartial<RangeRequest> = {}): RangeRequest {
     const message = createBaseRangeRequest();
     message.key = object.key ?? Buffer.alloc(0);
     message.rangeEnd = object.rangeEnd ?? Buffer.alloc(0);
@@ -5710,15 +5470,12 @@ export const RangeResponse: MessageFns<RangeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RangeResponse>): RangeResponse {
-    return RangeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RangeResponse>): RangeResponse {
+  create(object: DeepPartial<RangeResponse> = {}): RangeResponse {
     const message = createBaseRangeResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.kvs = object.kvs?.map((e) => KeyValue.fromPartial(e)) || [];
+    message.kvs = object.kvs?.map((e) => KeyValue.create(e)) || [];
     message.more = object.more ?? false;
     message.count = object.count ?? 0;
     return message;
@@ -5803,21 +5560,18 @@ export const RequestOp: MessageFns<RequestOp> = {
     }
   },
 
-  create(base?: DeepPartial<RequestOp>): RequestOp {
-    return RequestOp.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RequestOp>): RequestOp {
+  create(object: DeepPartial<RequestOp> = {}): RequestOp {
     const message = createBaseRequestOp();
     switch (object.request?.$case) {
       case "requestRange": {
         if (object.request?.value !== undefined && object.request?.value !== null) {
-          message.request = { $case: "requestRange", value: RangeRequest.fromPartial(object.request.value) };
+          message.request = { $case: "requestRange", value: RangeRequest.create(object.request.value) };
         }
         break;
       }
       case "requestPut": {
         if (object.request?.value !== undefined && object.request?.value !== null) {
-          message.request = { $case: "requestPut", value: PutRequest.fromPartial(object.request.value) };
+          message.request = { $case: "requestPut", value: PutRequest.create(object.request.value) };
         }
         break;
       }
@@ -5825,14 +5579,14 @@ export const RequestOp: MessageFns<RequestOp> = {
         if (object.request?.value !== undefined && object.request?.value !== null) {
           message.request = {
             $case: "requestDeleteRange",
-            value: DeleteRangeRequest.fromPartial(object.request.value),
+            value: DeleteRangeRequest.create(object.request.value),
           };
         }
         break;
       }
       case "requestTxn": {
         if (object.request?.value !== undefined && object.request?.value !== null) {
-          message.request = { $case: "requestTxn", value: TxnRequest.fromPartial(object.request.value) };
+          message.request = { $case: "requestTxn", value: TxnRequest.create(object.request.value) };
         }
         break;
       }
@@ -5914,10 +5668,7 @@ export const ResponseHeader: MessageFns<ResponseHeader> = {
     }
   },
 
-  create(base?: DeepPartial<ResponseHeader>): ResponseHeader {
-    return ResponseHeader.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ResponseHeader>): ResponseHeader {
+  create(object: DeepPartial<ResponseHeader> = {}): ResponseHeader {
     const message = createBaseResponseHeader();
     message.clusterId = object.clusterId ?? "0";
     message.memberId = object.memberId ?? "0";
@@ -6005,21 +5756,18 @@ export const ResponseOp: MessageFns<ResponseOp> = {
     }
   },
 
-  create(base?: DeepPartial<ResponseOp>): ResponseOp {
-    return ResponseOp.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ResponseOp>): ResponseOp {
+  create(object: DeepPartial<ResponseOp> = {}): ResponseOp {
     const message = createBaseResponseOp();
     switch (object.response?.$case) {
       case "responseRange": {
         if (object.response?.value !== undefined && object.response?.value !== null) {
-          message.response = { $case: "responseRange", value: RangeResponse.fromPartial(object.response.value) };
+          message.response = { $case: "responseRange", value: RangeResponse.create(object.response.value) };
         }
         break;
       }
       case "responsePut": {
         if (object.response?.value !== undefined && object.response?.value !== null) {
-          message.response = { $case: "responsePut", value: PutResponse.fromPartial(object.response.value) };
+          message.response = { $case: "responsePut", value: PutResponse.create(object.response.value) };
         }
         break;
       }
@@ -6027,14 +5775,14 @@ export const ResponseOp: MessageFns<ResponseOp> = {
         if (object.response?.value !== undefined && object.response?.value !== null) {
           message.response = {
             $case: "responseDeleteRange",
-            value: DeleteRangeResponse.fromPartial(object.response.value),
+            value: DeleteRangeResponse.create(object.response.value),
           };
         }
         break;
       }
       case "responseTxn": {
         if (object.response?.value !== undefined && object.response?.value !== null) {
-          message.response = { $case: "responseTxn", value: TxnResponse.fromPartial(object.response.value) };
+          message.response = { $case: "responseTxn", value: TxnResponse.create(object.response.value) };
         }
         break;
       }
@@ -6072,10 +5820,7 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SnapshotRequest>): SnapshotRequest {
-    return SnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<SnapshotRequest>): SnapshotRequest {
+  create(_: DeepPartial<SnapshotRequest> = {}): SnapshotRequest {
     const message = createBaseSnapshotRequest();
     return message;
   },
@@ -6143,13 +5888,10 @@ export const SnapshotResponse: MessageFns<SnapshotResponse> = {
     }
   },
 
-  create(base?: DeepPartial<SnapshotResponse>): SnapshotResponse {
-    return SnapshotResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SnapshotResponse>): SnapshotResponse {
+  create(object: DeepPartial<SnapshotResponse> = {}): SnapshotResponse {
     const message = createBaseSnapshotResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.remainingBytes = object.remainingBytes ?? 0;
     message.blob = object.blob ?? Buffer.alloc(0);
@@ -6186,10 +5928,7 @@ export const StatusRequest: MessageFns<StatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StatusRequest>): StatusRequest {
-    return StatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StatusRequest>): StatusRequest {
+  create(_: DeepPartial<StatusRequest> = {}): StatusRequest {
     const message = createBaseStatusRequest();
     return message;
   },
@@ -6345,13 +6084,10 @@ export const StatusResponse: MessageFns<StatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<StatusResponse>): StatusResponse {
-    return StatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StatusResponse>): StatusResponse {
+  create(object: DeepPartial<StatusResponse> = {}): StatusResponse {
     const message = createBaseStatusResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.version = object.version ?? "";
     message.dbSize = object.dbSize ?? 0;
@@ -6428,14 +6164,11 @@ export const TxnRequest: MessageFns<TxnRequest> = {
     }
   },
 
-  create(base?: DeepPartial<TxnRequest>): TxnRequest {
-    return TxnRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TxnRequest>): TxnRequest {
+  create(object: DeepPartial<TxnRequest> = {}): TxnRequest {
     const message = createBaseTxnRequest();
-    message.compare = object.compare?.map((e) => Compare.fromPartial(e)) || [];
-    message.success = object.success?.map((e) => RequestOp.fromPartial(e)) || [];
-    message.failure = object.failure?.map((e) => RequestOp.fromPartial(e)) || [];
+    message.compare = object.compare?.map((e) => Compare.create(e)) || [];
+    message.success = object.success?.map((e) => RequestOp.create(e)) || [];
+    message.failure = object.failure?.map((e) => RequestOp.create(e)) || [];
     return message;
   },
 };
@@ -6502,16 +6235,13 @@ export const TxnResponse: MessageFns<TxnResponse> = {
     }
   },
 
-  create(base?: DeepPartial<TxnResponse>): TxnResponse {
-    return TxnResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TxnResponse>): TxnResponse {
+  create(object: DeepPartial<TxnResponse> = {}): TxnResponse {
     const message = createBaseTxnResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.succeeded = object.succeeded ?? false;
-    message.responses = object.responses?.map((e) => ResponseOp.fromPartial(e)) || [];
+    message.responses = object.responses?.map((e) => ResponseOp.create(e)) || [];
     return message;
   },
 };
@@ -6556,10 +6286,7 @@ export const WatchCancelRequest: MessageFns<WatchCancelRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchCancelRequest>): WatchCancelRequest {
-    return WatchCancelRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchCancelRequest>): WatchCancelRequest {
+  create(object: DeepPartial<WatchCancelRequest> = {}): WatchCancelRequest {
     const message = createBaseWatchCancelRequest();
     message.watchId = object.watchId ?? 0;
     return message;
@@ -6706,10 +6433,7 @@ export const WatchCreateRequest: MessageFns<WatchCreateRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchCreateRequest>): WatchCreateRequest {
-    return WatchCreateRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchCreateRequest>): WatchCreateRequest {
+  create(object: DeepPartial<WatchCreateRequest> = {}): WatchCreateRequest {
     const message = createBaseWatchCreateRequest();
     message.key = object.key ?? Buffer.alloc(0);
     message.rangeEnd = object.rangeEnd ?? Buffer.alloc(0);
@@ -6752,10 +6476,7 @@ export const WatchProgressRequest: MessageFns<WatchProgressRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchProgressRequest>): WatchProgressRequest {
-    return WatchProgressRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<WatchProgressRequest>): WatchProgressRequest {
+  create(_: DeepPartial<WatchProgressRequest> = {}): WatchProgressRequest {
     const message = createBaseWatchProgressRequest();
     return message;
   },
@@ -6834,17 +6555,14 @@ export const WatchRequest: MessageFns<WatchRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchRequest>): WatchRequest {
-    return WatchRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchRequest>): WatchRequest {
+  create(object: DeepPartial<WatchRequest> = {}): WatchRequest {
     const message = createBaseWatchRequest();
     switch (object.requestUnion?.$case) {
       case "createRequest": {
         if (object.requestUnion?.value !== undefined && object.requestUnion?.value !== null) {
           message.requestUnion = {
             $case: "createRequest",
-            value: WatchCreateRequest.fromPartial(object.requestUnion.value),
+            value: WatchCreateRequest.create(object.requestUnion.value),
           };
         }
         break;
@@ -6853,7 +6571,7 @@ export const WatchRequest: MessageFns<WatchRequest> = {
         if (object.requestUnion?.value !== undefined && object.requestUnion?.value !== null) {
           message.requestUnion = {
             $case: "cancelRequest",
-            value: WatchCancelRequest.fromPartial(object.requestUnion.value),
+            value: WatchCancelRequest.create(object.requestUnion.value),
           };
         }
         break;
@@ -6862,7 +6580,7 @@ export const WatchRequest: MessageFns<WatchRequest> = {
         if (object.requestUnion?.value !== undefined && object.requestUnion?.value !== null) {
           message.requestUnion = {
             $case: "progressRequest",
-            value: WatchProgressRequest.fromPartial(object.requestUnion.value),
+            value: WatchProgressRequest.create(object.requestUnion.value),
           };
         }
         break;
@@ -6998,13 +6716,10 @@ export const WatchResponse: MessageFns<WatchResponse> = {
     }
   },
 
-  create(base?: DeepPartial<WatchResponse>): WatchResponse {
-    return WatchResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchResponse>): WatchResponse {
+  create(object: DeepPartial<WatchResponse> = {}): WatchResponse {
     const message = createBaseWatchResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.watchId = object.watchId ?? 0;
     message.created = object.created ?? false;
@@ -7012,7 +6727,7 @@ export const WatchResponse: MessageFns<WatchResponse> = {
     message.compactRevision = object.compactRevision ?? 0;
     message.cancelReason = object.cancelReason ?? "";
     message.fragment = object.fragment ?? false;
-    message.events = object.events?.map((e) => Event.fromPartial(e)) || [];
+    message.events = object.events?.map((e) => Event.create(e)) || [];
     return message;
   },
 };
@@ -7510,5 +7225,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

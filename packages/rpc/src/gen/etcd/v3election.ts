@@ -117,10 +117,7 @@ export const CampaignRequest: MessageFns<CampaignRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CampaignRequest>): CampaignRequest {
-    return CampaignRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CampaignRequest>): CampaignRequest {
+  create(object: DeepPartial<CampaignRequest> = {}): CampaignRequest {
     const message = createBaseCampaignRequest();
     message.name = object.name ?? Buffer.alloc(0);
     message.lease = object.lease ?? "0";
@@ -180,16 +177,13 @@ export const CampaignResponse: MessageFns<CampaignResponse> = {
     }
   },
 
-  create(base?: DeepPartial<CampaignResponse>): CampaignResponse {
-    return CampaignResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CampaignResponse>): CampaignResponse {
+  create(object: DeepPartial<CampaignResponse> = {}): CampaignResponse {
     const message = createBaseCampaignResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.leader = (object.leader !== undefined && object.leader !== null)
-      ? LeaderKey.fromPartial(object.leader)
+      ? LeaderKey.create(object.leader)
       : undefined;
     return message;
   },
@@ -268,10 +262,7 @@ export const LeaderKey: MessageFns<LeaderKey> = {
     }
   },
 
-  create(base?: DeepPartial<LeaderKey>): LeaderKey {
-    return LeaderKey.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaderKey>): LeaderKey {
+  create(object: DeepPartial<LeaderKey> = {}): LeaderKey {
     const message = createBaseLeaderKey();
     message.name = object.name ?? Buffer.alloc(0);
     message.key = object.key ?? Buffer.alloc(0);
@@ -321,10 +312,7 @@ export const LeaderRequest: MessageFns<LeaderRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaderRequest>): LeaderRequest {
-    return LeaderRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaderRequest>): LeaderRequest {
+  create(object: DeepPartial<LeaderRequest> = {}): LeaderRequest {
     const message = createBaseLeaderRequest();
     message.name = object.name ?? Buffer.alloc(0);
     return message;
@@ -382,15 +370,12 @@ export const LeaderResponse: MessageFns<LeaderResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaderResponse>): LeaderResponse {
-    return LeaderResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaderResponse>): LeaderResponse {
+  create(object: DeepPartial<LeaderResponse> = {}): LeaderResponse {
     const message = createBaseLeaderResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
-    message.kv = (object.kv !== undefined && object.kv !== null) ? KeyValue.fromPartial(object.kv) : undefined;
+    message.kv = (object.kv !== undefined && object.kv !== null) ? KeyValue.create(object.kv) : undefined;
     return message;
   },
 };
@@ -446,13 +431,10 @@ export const ProclaimRequest: MessageFns<ProclaimRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ProclaimRequest>): ProclaimRequest {
-    return ProclaimRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ProclaimRequest>): ProclaimRequest {
+  create(object: DeepPartial<ProclaimRequest> = {}): ProclaimRequest {
     const message = createBaseProclaimRequest();
     message.leader = (object.leader !== undefined && object.leader !== null)
-      ? LeaderKey.fromPartial(object.leader)
+      ? LeaderKey.create(object.leader)
       : undefined;
     message.value = object.value ?? Buffer.alloc(0);
     return message;
@@ -499,13 +481,10 @@ export const ProclaimResponse: MessageFns<ProclaimResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ProclaimResponse>): ProclaimResponse {
-    return ProclaimResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ProclaimResponse>): ProclaimResponse {
+  create(object: DeepPartial<ProclaimResponse> = {}): ProclaimResponse {
     const message = createBaseProclaimResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -551,13 +530,10 @@ export const ResignRequest: MessageFns<ResignRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ResignRequest>): ResignRequest {
-    return ResignRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ResignRequest>): ResignRequest {
+  create(object: DeepPartial<ResignRequest> = {}): ResignRequest {
     const message = createBaseResignRequest();
     message.leader = (object.leader !== undefined && object.leader !== null)
-      ? LeaderKey.fromPartial(object.leader)
+      ? LeaderKey.create(object.leader)
       : undefined;
     return message;
   },
@@ -603,13 +579,10 @@ export const ResignResponse: MessageFns<ResignResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ResignResponse>): ResignResponse {
-    return ResignResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ResignResponse>): ResignResponse {
+  create(object: DeepPartial<ResignResponse> = {}): ResignResponse {
     const message = createBaseResignResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -685,5 +658,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -79,10 +79,7 @@ export const LockRequest: MessageFns<LockRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LockRequest>): LockRequest {
-    return LockRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LockRequest>): LockRequest {
+  create(object: DeepPartial<LockRequest> = {}): LockRequest {
     const message = createBaseLockRequest();
     message.name = object.name ?? Buffer.alloc(0);
     message.lease = object.lease ?? "0";
@@ -141,13 +138,10 @@ export const LockResponse: MessageFns<LockResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LockResponse>): LockResponse {
-    return LockResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LockResponse>): LockResponse {
+  create(object: DeepPartial<LockResponse> = {}): LockResponse {
     const message = createBaseLockResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     message.key = object.key ?? Buffer.alloc(0);
     return message;
@@ -194,10 +188,7 @@ export const UnlockRequest: MessageFns<UnlockRequest> = {
     }
   },
 
-  create(base?: DeepPartial<UnlockRequest>): UnlockRequest {
-    return UnlockRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UnlockRequest>): UnlockRequest {
+  create(object: DeepPartial<UnlockRequest> = {}): UnlockRequest {
     const message = createBaseUnlockRequest();
     message.key = object.key ?? Buffer.alloc(0);
     return message;
@@ -244,13 +235,10 @@ export const UnlockResponse: MessageFns<UnlockResponse> = {
     }
   },
 
-  create(base?: DeepPartial<UnlockResponse>): UnlockResponse {
-    return UnlockResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UnlockResponse>): UnlockResponse {
+  create(object: DeepPartial<UnlockResponse> = {}): UnlockResponse {
     const message = createBaseUnlockResponse();
     message.header = (object.header !== undefined && object.header !== null)
-      ? ResponseHeader.fromPartial(object.header)
+      ? ResponseHeader.create(object.header)
       : undefined;
     return message;
   },
@@ -296,5 +284,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -227,10 +227,7 @@ export const NodeGroup: MessageFns<NodeGroup> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroup>): NodeGroup {
-    return NodeGroup.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroup>): NodeGroup {
+  create(object: DeepPartial<NodeGroup> = {}): NodeGroup {
     const message = createBaseNodeGroup();
     message.id = object.id ?? "";
     message.minSize = object.minSize ?? 0;
@@ -319,10 +316,7 @@ export const ExternalGrpcNode: MessageFns<ExternalGrpcNode> = {
     }
   },
 
-  create(base?: DeepPartial<ExternalGrpcNode>): ExternalGrpcNode {
-    return ExternalGrpcNode.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExternalGrpcNode>): ExternalGrpcNode {
+  create(object: DeepPartial<ExternalGrpcNode> = {}): ExternalGrpcNode {
     const message = createBaseExternalGrpcNode();
     message.providerID = object.providerID ?? "";
     message.name = object.name ?? "";
@@ -399,10 +393,7 @@ export const ExternalGrpcNode_LabelsEntry: MessageFns<ExternalGrpcNode_LabelsEnt
     }
   },
 
-  create(base?: DeepPartial<ExternalGrpcNode_LabelsEntry>): ExternalGrpcNode_LabelsEntry {
-    return ExternalGrpcNode_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExternalGrpcNode_LabelsEntry>): ExternalGrpcNode_LabelsEntry {
+  create(object: DeepPartial<ExternalGrpcNode_LabelsEntry> = {}): ExternalGrpcNode_LabelsEntry {
     const message = createBaseExternalGrpcNode_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -461,10 +452,7 @@ export const ExternalGrpcNode_AnnotationsEntry: MessageFns<ExternalGrpcNode_Anno
     }
   },
 
-  create(base?: DeepPartial<ExternalGrpcNode_AnnotationsEntry>): ExternalGrpcNode_AnnotationsEntry {
-    return ExternalGrpcNode_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExternalGrpcNode_AnnotationsEntry>): ExternalGrpcNode_AnnotationsEntry {
+  create(object: DeepPartial<ExternalGrpcNode_AnnotationsEntry> = {}): ExternalGrpcNode_AnnotationsEntry {
     const message = createBaseExternalGrpcNode_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -501,10 +489,7 @@ export const NodeGroupsRequest: MessageFns<NodeGroupsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupsRequest>): NodeGroupsRequest {
-    return NodeGroupsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGroupsRequest>): NodeGroupsRequest {
+  create(_: DeepPartial<NodeGroupsRequest> = {}): NodeGroupsRequest {
     const message = createBaseNodeGroupsRequest();
     return message;
   },
@@ -550,12 +535,9 @@ export const NodeGroupsResponse: MessageFns<NodeGroupsResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupsResponse>): NodeGroupsResponse {
-    return NodeGroupsResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupsResponse>): NodeGroupsResponse {
+  create(object: DeepPartial<NodeGroupsResponse> = {}): NodeGroupsResponse {
     const message = createBaseNodeGroupsResponse();
-    message.nodeGroups = object.nodeGroups?.map((e) => NodeGroup.fromPartial(e)) || [];
+    message.nodeGroups = object.nodeGroups?.map((e) => NodeGroup.create(e)) || [];
     return message;
   },
 };
@@ -600,13 +582,10 @@ export const NodeGroupForNodeRequest: MessageFns<NodeGroupForNodeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupForNodeRequest>): NodeGroupForNodeRequest {
-    return NodeGroupForNodeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupForNodeRequest>): NodeGroupForNodeRequest {
+  create(object: DeepPartial<NodeGroupForNodeRequest> = {}): NodeGroupForNodeRequest {
     const message = createBaseNodeGroupForNodeRequest();
     message.node = (object.node !== undefined && object.node !== null)
-      ? ExternalGrpcNode.fromPartial(object.node)
+      ? ExternalGrpcNode.create(object.node)
       : undefined;
     return message;
   },
@@ -652,13 +631,10 @@ export const NodeGroupForNodeResponse: MessageFns<NodeGroupForNodeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupForNodeResponse>): NodeGroupForNodeResponse {
-    return NodeGroupForNodeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupForNodeResponse>): NodeGroupForNodeResponse {
+  create(object: DeepPartial<NodeGroupForNodeResponse> = {}): NodeGroupForNodeResponse {
     const message = createBaseNodeGroupForNodeResponse();
     message.nodeGroup = (object.nodeGroup !== undefined && object.nodeGroup !== null)
-      ? NodeGroup.fromPartial(object.nodeGroup)
+      ? NodeGroup.create(object.nodeGroup)
       : undefined;
     return message;
   },
@@ -693,10 +669,7 @@ export const GPULabelRequest: MessageFns<GPULabelRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GPULabelRequest>): GPULabelRequest {
-    return GPULabelRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<GPULabelRequest>): GPULabelRequest {
+  create(_: DeepPartial<GPULabelRequest> = {}): GPULabelRequest {
     const message = createBaseGPULabelRequest();
     return message;
   },
@@ -742,10 +715,7 @@ export const GPULabelResponse: MessageFns<GPULabelResponse> = {
     }
   },
 
-  create(base?: DeepPartial<GPULabelResponse>): GPULabelResponse {
-    return GPULabelResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<GPULabelResponse>): GPULabelResponse {
+  create(object: DeepPartial<GPULabelResponse> = {}): GPULabelResponse {
     const message = createBaseGPULabelResponse();
     message.label = object.label ?? "";
     return message;
@@ -781,10 +751,7 @@ export const GetAvailableGPUTypesRequest: MessageFns<GetAvailableGPUTypesRequest
     }
   },
 
-  create(base?: DeepPartial<GetAvailableGPUTypesRequest>): GetAvailableGPUTypesRequest {
-    return GetAvailableGPUTypesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<GetAvailableGPUTypesRequest>): GetAvailableGPUTypesRequest {
+  create(_: DeepPartial<GetAvailableGPUTypesRequest> = {}): GetAvailableGPUTypesRequest {
     const message = createBaseGetAvailableGPUTypesRequest();
     return message;
   },
@@ -819,10 +786,7 @@ export const GetAvailableGPUTypesResponse: MessageFns<GetAvailableGPUTypesRespon
     }
   },
 
-  create(base?: DeepPartial<GetAvailableGPUTypesResponse>): GetAvailableGPUTypesResponse {
-    return GetAvailableGPUTypesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<GetAvailableGPUTypesResponse>): GetAvailableGPUTypesResponse {
+  create(_: DeepPartial<GetAvailableGPUTypesResponse> = {}): GetAvailableGPUTypesResponse {
     const message = createBaseGetAvailableGPUTypesResponse();
     return message;
   },
@@ -857,10 +821,7 @@ export const CleanupRequest: MessageFns<CleanupRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CleanupRequest>): CleanupRequest {
-    return CleanupRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<CleanupRequest>): CleanupRequest {
+  create(_: DeepPartial<CleanupRequest> = {}): CleanupRequest {
     const message = createBaseCleanupRequest();
     return message;
   },
@@ -895,10 +856,7 @@ export const CleanupResponse: MessageFns<CleanupResponse> = {
     }
   },
 
-  create(base?: DeepPartial<CleanupResponse>): CleanupResponse {
-    return CleanupResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<CleanupResponse>): CleanupResponse {
+  create(_: DeepPartial<CleanupResponse> = {}): CleanupResponse {
     const message = createBaseCleanupResponse();
     return message;
   },
@@ -933,10 +891,7 @@ export const RefreshRequest: MessageFns<RefreshRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RefreshRequest>): RefreshRequest {
-    return RefreshRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RefreshRequest>): RefreshRequest {
+  create(_: DeepPartial<RefreshRequest> = {}): RefreshRequest {
     const message = createBaseRefreshRequest();
     return message;
   },
@@ -971,10 +926,7 @@ export const RefreshResponse: MessageFns<RefreshResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RefreshResponse>): RefreshResponse {
-    return RefreshResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RefreshResponse>): RefreshResponse {
+  create(_: DeepPartial<RefreshResponse> = {}): RefreshResponse {
     const message = createBaseRefreshResponse();
     return message;
   },
@@ -1020,10 +972,7 @@ export const NodeGroupTargetSizeRequest: MessageFns<NodeGroupTargetSizeRequest> 
     }
   },
 
-  create(base?: DeepPartial<NodeGroupTargetSizeRequest>): NodeGroupTargetSizeRequest {
-    return NodeGroupTargetSizeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupTargetSizeRequest>): NodeGroupTargetSizeRequest {
+  create(object: DeepPartial<NodeGroupTargetSizeRequest> = {}): NodeGroupTargetSizeRequest {
     const message = createBaseNodeGroupTargetSizeRequest();
     message.id = object.id ?? "";
     return message;
@@ -1070,10 +1019,7 @@ export const NodeGroupTargetSizeResponse: MessageFns<NodeGroupTargetSizeResponse
     }
   },
 
-  create(base?: DeepPartial<NodeGroupTargetSizeResponse>): NodeGroupTargetSizeResponse {
-    return NodeGroupTargetSizeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupTargetSizeResponse>): NodeGroupTargetSizeResponse {
+  create(object: DeepPartial<NodeGroupTargetSizeResponse> = {}): NodeGroupTargetSizeResponse {
     const message = createBaseNodeGroupTargetSizeResponse();
     message.targetSize = object.targetSize ?? 0;
     return message;
@@ -1131,10 +1077,7 @@ export const NodeGroupIncreaseSizeRequest: MessageFns<NodeGroupIncreaseSizeReque
     }
   },
 
-  create(base?: DeepPartial<NodeGroupIncreaseSizeRequest>): NodeGroupIncreaseSizeRequest {
-    return NodeGroupIncreaseSizeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupIncreaseSizeRequest>): NodeGroupIncreaseSizeRequest {
+  create(object: DeepPartial<NodeGroupIncreaseSizeRequest> = {}): NodeGroupIncreaseSizeRequest {
     const message = createBaseNodeGroupIncreaseSizeRequest();
     message.delta = object.delta ?? 0;
     message.id = object.id ?? "";
@@ -1171,10 +1114,7 @@ export const NodeGroupIncreaseSizeResponse: MessageFns<NodeGroupIncreaseSizeResp
     }
   },
 
-  create(base?: DeepPartial<NodeGroupIncreaseSizeResponse>): NodeGroupIncreaseSizeResponse {
-    return NodeGroupIncreaseSizeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGroupIncreaseSizeResponse>): NodeGroupIncreaseSizeResponse {
+  create(_: DeepPartial<NodeGroupIncreaseSizeResponse> = {}): NodeGroupIncreaseSizeResponse {
     const message = createBaseNodeGroupIncreaseSizeResponse();
     return message;
   },
@@ -1231,12 +1171,9 @@ export const NodeGroupDeleteNodesRequest: MessageFns<NodeGroupDeleteNodesRequest
     }
   },
 
-  create(base?: DeepPartial<NodeGroupDeleteNodesRequest>): NodeGroupDeleteNodesRequest {
-    return NodeGroupDeleteNodesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupDeleteNodesRequest>): NodeGroupDeleteNodesRequest {
+  create(object: DeepPartial<NodeGroupDeleteNodesRequest> = {}): NodeGroupDeleteNodesRequest {
     const message = createBaseNodeGroupDeleteNodesRequest();
-    message.nodes = object.nodes?.map((e) => ExternalGrpcNode.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => ExternalGrpcNode.create(e)) || [];
     message.id = object.id ?? "";
     return message;
   },
@@ -1271,10 +1208,7 @@ export const NodeGroupDeleteNodesResponse: MessageFns<NodeGroupDeleteNodesRespon
     }
   },
 
-  create(base?: DeepPartial<NodeGroupDeleteNodesResponse>): NodeGroupDeleteNodesResponse {
-    return NodeGroupDeleteNodesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGroupDeleteNodesResponse>): NodeGroupDeleteNodesResponse {
+  create(_: DeepPartial<NodeGroupDeleteNodesResponse> = {}): NodeGroupDeleteNodesResponse {
     const message = createBaseNodeGroupDeleteNodesResponse();
     return message;
   },
@@ -1331,10 +1265,7 @@ export const NodeGroupDecreaseTargetSizeRequest: MessageFns<NodeGroupDecreaseTar
     }
   },
 
-  create(base?: DeepPartial<NodeGroupDecreaseTargetSizeRequest>): NodeGroupDecreaseTargetSizeRequest {
-    return NodeGroupDecreaseTargetSizeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupDecreaseTargetSizeRequest>): NodeGroupDecreaseTargetSizeRequest {
+  create(object: DeepPartial<NodeGroupDecreaseTargetSizeRequest> = {}): NodeGroupDecreaseTargetSizeRequest {
     const message = createBaseNodeGroupDecreaseTargetSizeRequest();
     message.delta = object.delta ?? 0;
     message.id = object.id ?? "";
@@ -1371,10 +1302,7 @@ export const NodeGroupDecreaseTargetSizeResponse: MessageFns<NodeGroupDecreaseTa
     }
   },
 
-  create(base?: DeepPartial<NodeGroupDecreaseTargetSizeResponse>): NodeGroupDecreaseTargetSizeResponse {
-    return NodeGroupDecreaseTargetSizeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGroupDecreaseTargetSizeResponse>): NodeGroupDecreaseTargetSizeResponse {
+  create(_: DeepPartial<NodeGroupDecreaseTargetSizeResponse> = {}): NodeGroupDecreaseTargetSizeResponse {
     const message = createBaseNodeGroupDecreaseTargetSizeResponse();
     return message;
   },
@@ -1420,10 +1348,7 @@ export const NodeGroupNodesRequest: MessageFns<NodeGroupNodesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupNodesRequest>): NodeGroupNodesRequest {
-    return NodeGroupNodesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupNodesRequest>): NodeGroupNodesRequest {
+  create(object: DeepPartial<NodeGroupNodesRequest> = {}): NodeGroupNodesRequest {
     const message = createBaseNodeGroupNodesRequest();
     message.id = object.id ?? "";
     return message;
@@ -1470,12 +1395,9 @@ export const NodeGroupNodesResponse: MessageFns<NodeGroupNodesResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroupNodesResponse>): NodeGroupNodesResponse {
-    return NodeGroupNodesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupNodesResponse>): NodeGroupNodesResponse {
+  create(object: DeepPartial<NodeGroupNodesResponse> = {}): NodeGroupNodesResponse {
     const message = createBaseNodeGroupNodesResponse();
-    message.instances = object.instances?.map((e) => Instance.fromPartial(e)) || [];
+    message.instances = object.instances?.map((e) => Instance.create(e)) || [];
     return message;
   },
 };
@@ -1531,14 +1453,11 @@ export const Instance: MessageFns<Instance> = {
     }
   },
 
-  create(base?: DeepPartial<Instance>): Instance {
-    return Instance.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Instance>): Instance {
+  create(object: DeepPartial<Instance> = {}): Instance {
     const message = createBaseInstance();
     message.id = object.id ?? "";
     message.status = (object.status !== undefined && object.status !== null)
-      ? InstanceStatus.fromPartial(object.status)
+      ? InstanceStatus.create(object.status)
       : undefined;
     return message;
   },
@@ -1595,14 +1514,11 @@ export const InstanceStatus: MessageFns<InstanceStatus> = {
     }
   },
 
-  create(base?: DeepPartial<InstanceStatus>): InstanceStatus {
-    return InstanceStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<InstanceStatus>): InstanceStatus {
+  create(object: DeepPartial<InstanceStatus> = {}): InstanceStatus {
     const message = createBaseInstanceStatus();
     message.instanceState = object.instanceState ?? 0;
     message.errorInfo = (object.errorInfo !== undefined && object.errorInfo !== null)
-      ? InstanceErrorInfo.fromPartial(object.errorInfo)
+      ? InstanceErrorInfo.create(object.errorInfo)
       : undefined;
     return message;
   },
@@ -1670,10 +1586,7 @@ export const InstanceErrorInfo: MessageFns<InstanceErrorInfo> = {
     }
   },
 
-  create(base?: DeepPartial<InstanceErrorInfo>): InstanceErrorInfo {
-    return InstanceErrorInfo.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<InstanceErrorInfo>): InstanceErrorInfo {
+  create(object: DeepPartial<InstanceErrorInfo> = {}): InstanceErrorInfo {
     const message = createBaseInstanceErrorInfo();
     message.errorCode = object.errorCode ?? "";
     message.errorMessage = object.errorMessage ?? "";
@@ -1722,10 +1635,7 @@ export const NodeGroupTemplateNodeInfoRequest: MessageFns<NodeGroupTemplateNodeI
     }
   },
 
-  create(base?: DeepPartial<NodeGroupTemplateNodeInfoRequest>): NodeGroupTemplateNodeInfoRequest {
-    return NodeGroupTemplateNodeInfoRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupTemplateNodeInfoRequest>): NodeGroupTemplateNodeInfoRequest {
+  create(object: DeepPartial<NodeGroupTemplateNodeInfoRequest> = {}): NodeGroupTemplateNodeInfoRequest {
     const message = createBaseNodeGroupTemplateNodeInfoRequest();
     message.id = object.id ?? "";
     return message;
@@ -1772,10 +1682,7 @@ export const NodeGroupTemplateNodeInfoResponse: MessageFns<NodeGroupTemplateNode
     }
   },
 
-  create(base?: DeepPartial<NodeGroupTemplateNodeInfoResponse>): NodeGroupTemplateNodeInfoResponse {
-    return NodeGroupTemplateNodeInfoResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroupTemplateNodeInfoResponse>): NodeGroupTemplateNodeInfoResponse {
+  create(object: DeepPartial<NodeGroupTemplateNodeInfoResponse> = {}): NodeGroupTemplateNodeInfoResponse {
     const message = createBaseNodeGroupTemplateNodeInfoResponse();
     message.nodeBytes = object.nodeBytes ?? Buffer.alloc(0);
     return message;
@@ -1942,5 +1849,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -987,10 +987,7 @@ export const AttachRequest: MessageFns<AttachRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AttachRequest>): AttachRequest {
-    return AttachRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AttachRequest>): AttachRequest {
+  create(object: DeepPartial<AttachRequest> = {}): AttachRequest {
     const message = createBaseAttachRequest();
     message.containerId = object.containerId ?? "";
     message.stdin = object.stdin ?? false;
@@ -1041,10 +1038,7 @@ export const AttachResponse: MessageFns<AttachResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AttachResponse>): AttachResponse {
-    return AttachResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AttachResponse>): AttachResponse {
+  create(object: DeepPartial<AttachResponse> = {}): AttachResponse {
     const message = createBaseAttachResponse();
     message.url = object.url ?? "";
     return message;
@@ -1146,10 +1140,7 @@ export const AuthConfig: MessageFns<AuthConfig> = {
     }
   },
 
-  create(base?: DeepPartial<AuthConfig>): AuthConfig {
-    return AuthConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AuthConfig>): AuthConfig {
+  create(object: DeepPartial<AuthConfig> = {}): AuthConfig {
     const message = createBaseAuthConfig();
     message.username = object.username ?? "";
     message.password = object.password ?? "";
@@ -1212,10 +1203,7 @@ export const Capability: MessageFns<Capability> = {
     }
   },
 
-  create(base?: DeepPartial<Capability>): Capability {
-    return Capability.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Capability>): Capability {
+  create(object: DeepPartial<Capability> = {}): Capability {
     const message = createBaseCapability();
     message.addCapabilities = object.addCapabilities?.map((e) => e) || [];
     message.dropCapabilities = object.dropCapabilities?.map((e) => e) || [];
@@ -1367,18 +1355,15 @@ export const Container: MessageFns<Container> = {
     }
   },
 
-  create(base?: DeepPartial<Container>): Container {
-    return Container.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Container>): Container {
+  create(object: DeepPartial<Container> = {}): Container {
     const message = createBaseContainer();
     message.id = object.id ?? "";
     message.podSandboxId = object.podSandboxId ?? "";
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? ContainerMetadata.fromPartial(object.metadata)
+      ? ContainerMetadata.create(object.metadata)
       : undefined;
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.imageRef = object.imageRef ?? "";
     message.state = object.state ?? 0;
@@ -1456,10 +1441,7 @@ export const Container_LabelsEntry: MessageFns<Container_LabelsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<Container_LabelsEntry>): Container_LabelsEntry {
-    return Container_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Container_LabelsEntry>): Container_LabelsEntry {
+  create(object: DeepPartial<Container_LabelsEntry> = {}): Container_LabelsEntry {
     const message = createBaseContainer_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1518,10 +1500,7 @@ export const Container_AnnotationsEntry: MessageFns<Container_AnnotationsEntry> 
     }
   },
 
-  create(base?: DeepPartial<Container_AnnotationsEntry>): Container_AnnotationsEntry {
-    return Container_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Container_AnnotationsEntry>): Container_AnnotationsEntry {
+  create(object: DeepPartial<Container_AnnotationsEntry> = {}): Container_AnnotationsEntry {
     const message = createBaseContainer_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1608,14 +1587,11 @@ export const ContainerAttributes: MessageFns<ContainerAttributes> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerAttributes>): ContainerAttributes {
-    return ContainerAttributes.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAttributes>): ContainerAttributes {
+  create(object: DeepPartial<ContainerAttributes> = {}): ContainerAttributes {
     const message = createBaseContainerAttributes();
     message.id = object.id ?? "";
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? ContainerMetadata.fromPartial(object.metadata)
+      ? ContainerMetadata.create(object.metadata)
       : undefined;
     message.labels = (globalThis.Object.entries(object.labels ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -1690,10 +1666,7 @@ export const ContainerAttributes_LabelsEntry: MessageFns<ContainerAttributes_Lab
     }
   },
 
-  create(base?: DeepPartial<ContainerAttributes_LabelsEntry>): ContainerAttributes_LabelsEntry {
-    return ContainerAttributes_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAttributes_LabelsEntry>): ContainerAttributes_LabelsEntry {
+  create(object: DeepPartial<ContainerAttributes_LabelsEntry> = {}): ContainerAttributes_LabelsEntry {
     const message = createBaseContainerAttributes_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1752,10 +1725,7 @@ export const ContainerAttributes_AnnotationsEntry: MessageFns<ContainerAttribute
     }
   },
 
-  create(base?: DeepPartial<ContainerAttributes_AnnotationsEntry>): ContainerAttributes_AnnotationsEntry {
-    return ContainerAttributes_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAttributes_AnnotationsEntry>): ContainerAttributes_AnnotationsEntry {
+  create(object: DeepPartial<ContainerAttributes_AnnotationsEntry> = {}): ContainerAttributes_AnnotationsEntry {
     const message = createBaseContainerAttributes_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2003,23 +1973,20 @@ export const ContainerConfig: MessageFns<ContainerConfig> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerConfig>): ContainerConfig {
-    return ContainerConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerConfig>): ContainerConfig {
+  create(object: DeepPartial<ContainerConfig> = {}): ContainerConfig {
     const message = createBaseContainerConfig();
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? ContainerMetadata.fromPartial(object.metadata)
+      ? ContainerMetadata.create(object.metadata)
       : undefined;
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.command = object.command?.map((e) => e) || [];
     message.args = object.args?.map((e) => e) || [];
     message.workingDir = object.workingDir ?? "";
-    message.envs = object.envs?.map((e) => KeyValue.fromPartial(e)) || [];
-    message.mounts = object.mounts?.map((e) => Mount.fromPartial(e)) || [];
-    message.devices = object.devices?.map((e) => Device.fromPartial(e)) || [];
+    message.envs = object.envs?.map((e) => KeyValue.create(e)) || [];
+    message.mounts = object.mounts?.map((e) => Mount.create(e)) || [];
+    message.devices = object.devices?.map((e) => Device.create(e)) || [];
     message.labels = (globalThis.Object.entries(object.labels ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -2043,12 +2010,12 @@ export const ContainerConfig: MessageFns<ContainerConfig> = {
     message.stdinOnce = object.stdinOnce ?? false;
     message.tty = object.tty ?? false;
     message.linux = (object.linux !== undefined && object.linux !== null)
-      ? LinuxContainerConfig.fromPartial(object.linux)
+      ? LinuxContainerConfig.create(object.linux)
       : undefined;
     message.windows = (object.windows !== undefined && object.windows !== null)
-      ? WindowsContainerConfig.fromPartial(object.windows)
+      ? WindowsContainerConfig.create(object.windows)
       : undefined;
-    message.CDIDevices = object.CDIDevices?.map((e) => CDIDevice.fromPartial(e)) || [];
+    message.CDIDevices = object.CDIDevices?.map((e) => CDIDevice.create(e)) || [];
     return message;
   },
 };
@@ -2104,10 +2071,7 @@ export const ContainerConfig_LabelsEntry: MessageFns<ContainerConfig_LabelsEntry
     }
   },
 
-  create(base?: DeepPartial<ContainerConfig_LabelsEntry>): ContainerConfig_LabelsEntry {
-    return ContainerConfig_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerConfig_LabelsEntry>): ContainerConfig_LabelsEntry {
+  create(object: DeepPartial<ContainerConfig_LabelsEntry> = {}): ContainerConfig_LabelsEntry {
     const message = createBaseContainerConfig_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2166,10 +2130,7 @@ export const ContainerConfig_AnnotationsEntry: MessageFns<ContainerConfig_Annota
     }
   },
 
-  create(base?: DeepPartial<ContainerConfig_AnnotationsEntry>): ContainerConfig_AnnotationsEntry {
-    return ContainerConfig_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerConfig_AnnotationsEntry>): ContainerConfig_AnnotationsEntry {
+  create(object: DeepPartial<ContainerConfig_AnnotationsEntry> = {}): ContainerConfig_AnnotationsEntry {
     const message = createBaseContainerConfig_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2217,10 +2178,7 @@ export const CDIDevice: MessageFns<CDIDevice> = {
     }
   },
 
-  create(base?: DeepPartial<CDIDevice>): CDIDevice {
-    return CDIDevice.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CDIDevice>): CDIDevice {
+  create(object: DeepPartial<CDIDevice> = {}): CDIDevice {
     const message = createBaseCDIDevice();
     message.name = object.name ?? "";
     return message;
@@ -2317,18 +2275,15 @@ export const ContainerEventResponse: MessageFns<ContainerEventResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerEventResponse>): ContainerEventResponse {
-    return ContainerEventResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerEventResponse>): ContainerEventResponse {
+  create(object: DeepPartial<ContainerEventResponse> = {}): ContainerEventResponse {
     const message = createBaseContainerEventResponse();
     message.containerId = object.containerId ?? "";
     message.containerEventType = object.containerEventType ?? 0;
     message.createdAt = object.createdAt ?? "0";
     message.podSandboxStatus = (object.podSandboxStatus !== undefined && object.podSandboxStatus !== null)
-      ? PodSandboxStatus.fromPartial(object.podSandboxStatus)
+      ? PodSandboxStatus.create(object.podSandboxStatus)
       : undefined;
-    message.containersStatuses = object.containersStatuses?.map((e) => ContainerStatus.fromPartial(e)) || [];
+    message.containersStatuses = object.containersStatuses?.map((e) => ContainerStatus.create(e)) || [];
     return message;
   },
 };
@@ -2409,14 +2364,11 @@ export const ContainerFilter: MessageFns<ContainerFilter> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerFilter>): ContainerFilter {
-    return ContainerFilter.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerFilter>): ContainerFilter {
+  create(object: DeepPartial<ContainerFilter> = {}): ContainerFilter {
     const message = createBaseContainerFilter();
     message.id = object.id ?? "";
     message.state = (object.state !== undefined && object.state !== null)
-      ? ContainerStateValue.fromPartial(object.state)
+      ? ContainerStateValue.create(object.state)
       : undefined;
     message.podSandboxId = object.podSandboxId ?? "";
     message.labelSelector = (globalThis.Object.entries(object.labelSelector ?? {}) as [string, string][]).reduce(
@@ -2483,10 +2435,7 @@ export const ContainerFilter_LabelSelectorEntry: MessageFns<ContainerFilter_Labe
     }
   },
 
-  create(base?: DeepPartial<ContainerFilter_LabelSelectorEntry>): ContainerFilter_LabelSelectorEntry {
-    return ContainerFilter_LabelSelectorEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerFilter_LabelSelectorEntry>): ContainerFilter_LabelSelectorEntry {
+  create(object: DeepPartial<ContainerFilter_LabelSelectorEntry> = {}): ContainerFilter_LabelSelectorEntry {
     const message = createBaseContainerFilter_LabelSelectorEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2545,10 +2494,7 @@ export const ContainerMetadata: MessageFns<ContainerMetadata> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerMetadata>): ContainerMetadata {
-    return ContainerMetadata.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerMetadata>): ContainerMetadata {
+  create(object: DeepPartial<ContainerMetadata> = {}): ContainerMetadata {
     const message = createBaseContainerMetadata();
     message.name = object.name ?? "";
     message.attempt = object.attempt ?? 0;
@@ -2596,10 +2542,7 @@ export const ContainerStateValue: MessageFns<ContainerStateValue> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStateValue>): ContainerStateValue {
-    return ContainerStateValue.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStateValue>): ContainerStateValue {
+  create(object: DeepPartial<ContainerStateValue> = {}): ContainerStateValue {
     const message = createBaseContainerStateValue();
     message.state = object.state ?? 0;
     return message;
@@ -2679,20 +2622,17 @@ export const ContainerStats: MessageFns<ContainerStats> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStats>): ContainerStats {
-    return ContainerStats.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStats>): ContainerStats {
+  create(object: DeepPartial<ContainerStats> = {}): ContainerStats {
     const message = createBaseContainerStats();
     message.attributes = (object.attributes !== undefined && object.attributes !== null)
-      ? ContainerAttributes.fromPartial(object.attributes)
+      ? ContainerAttributes.create(object.attributes)
       : undefined;
-    message.cpu = (object.cpu !== undefined && object.cpu !== null) ? CpuUsage.fromPartial(object.cpu) : undefined;
+    message.cpu = (object.cpu !== undefined && object.cpu !== null) ? CpuUsage.create(object.cpu) : undefined;
     message.memory = (object.memory !== undefined && object.memory !== null)
-      ? MemoryUsage.fromPartial(object.memory)
+      ? MemoryUsage.create(object.memory)
       : undefined;
     message.writableLayer = (object.writableLayer !== undefined && object.writableLayer !== null)
-      ? FilesystemUsage.fromPartial(object.writableLayer)
+      ? FilesystemUsage.create(object.writableLayer)
       : undefined;
     return message;
   },
@@ -2763,10 +2703,7 @@ export const ContainerStatsFilter: MessageFns<ContainerStatsFilter> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatsFilter>): ContainerStatsFilter {
-    return ContainerStatsFilter.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatsFilter>): ContainerStatsFilter {
+  create(object: DeepPartial<ContainerStatsFilter> = {}): ContainerStatsFilter {
     const message = createBaseContainerStatsFilter();
     message.id = object.id ?? "";
     message.podSandboxId = object.podSandboxId ?? "";
@@ -2834,10 +2771,7 @@ export const ContainerStatsFilter_LabelSelectorEntry: MessageFns<ContainerStatsF
     }
   },
 
-  create(base?: DeepPartial<ContainerStatsFilter_LabelSelectorEntry>): ContainerStatsFilter_LabelSelectorEntry {
-    return ContainerStatsFilter_LabelSelectorEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatsFilter_LabelSelectorEntry>): ContainerStatsFilter_LabelSelectorEntry {
+  create(object: DeepPartial<ContainerStatsFilter_LabelSelectorEntry> = {}): ContainerStatsFilter_LabelSelectorEntry {
     const message = createBaseContainerStatsFilter_LabelSelectorEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2885,10 +2819,7 @@ export const ContainerStatsRequest: MessageFns<ContainerStatsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatsRequest>): ContainerStatsRequest {
-    return ContainerStatsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatsRequest>): ContainerStatsRequest {
+  create(object: DeepPartial<ContainerStatsRequest> = {}): ContainerStatsRequest {
     const message = createBaseContainerStatsRequest();
     message.containerId = object.containerId ?? "";
     return message;
@@ -2935,13 +2866,10 @@ export const ContainerStatsResponse: MessageFns<ContainerStatsResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatsResponse>): ContainerStatsResponse {
-    return ContainerStatsResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatsResponse>): ContainerStatsResponse {
+  create(object: DeepPartial<ContainerStatsResponse> = {}): ContainerStatsResponse {
     const message = createBaseContainerStatsResponse();
     message.stats = (object.stats !== undefined && object.stats !== null)
-      ? ContainerStats.fromPartial(object.stats)
+      ? ContainerStats.create(object.stats)
       : undefined;
     return message;
   },
@@ -3175,14 +3103,11 @@ export const ContainerStatus: MessageFns<ContainerStatus> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatus>): ContainerStatus {
-    return ContainerStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatus>): ContainerStatus {
+  create(object: DeepPartial<ContainerStatus> = {}): ContainerStatus {
     const message = createBaseContainerStatus();
     message.id = object.id ?? "";
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? ContainerMetadata.fromPartial(object.metadata)
+      ? ContainerMetadata.create(object.metadata)
       : undefined;
     message.state = object.state ?? 0;
     message.createdAt = object.createdAt ?? "0";
@@ -3190,7 +3115,7 @@ export const ContainerStatus: MessageFns<ContainerStatus> = {
     message.finishedAt = object.finishedAt ?? "0";
     message.exitCode = object.exitCode ?? 0;
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.imageRef = object.imageRef ?? "";
     message.reason = object.reason ?? "";
@@ -3213,10 +3138,10 @@ export const ContainerStatus: MessageFns<ContainerStatus> = {
       },
       {},
     );
-    message.mounts = object.mounts?.map((e) => Mount.fromPartial(e)) || [];
+    message.mounts = object.mounts?.map((e) => Mount.create(e)) || [];
     message.logPath = object.logPath ?? "";
     message.user = (object.user !== undefined && object.user !== null)
-      ? ContainerUser.fromPartial(object.user)
+      ? ContainerUser.create(object.user)
       : undefined;
     return message;
   },
@@ -3273,10 +3198,7 @@ export const ContainerStatus_LabelsEntry: MessageFns<ContainerStatus_LabelsEntry
     }
   },
 
-  create(base?: DeepPartial<ContainerStatus_LabelsEntry>): ContainerStatus_LabelsEntry {
-    return ContainerStatus_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatus_LabelsEntry>): ContainerStatus_LabelsEntry {
+  create(object: DeepPartial<ContainerStatus_LabelsEntry> = {}): ContainerStatus_LabelsEntry {
     const message = createBaseContainerStatus_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -3335,10 +3257,7 @@ export const ContainerStatus_AnnotationsEntry: MessageFns<ContainerStatus_Annota
     }
   },
 
-  create(base?: DeepPartial<ContainerStatus_AnnotationsEntry>): ContainerStatus_AnnotationsEntry {
-    return ContainerStatus_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatus_AnnotationsEntry>): ContainerStatus_AnnotationsEntry {
+  create(object: DeepPartial<ContainerStatus_AnnotationsEntry> = {}): ContainerStatus_AnnotationsEntry {
     const message = createBaseContainerStatus_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -3386,13 +3305,10 @@ export const ContainerUser: MessageFns<ContainerUser> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerUser>): ContainerUser {
-    return ContainerUser.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerUser>): ContainerUser {
+  create(object: DeepPartial<ContainerUser> = {}): ContainerUser {
     const message = createBaseContainerUser();
     message.linux = (object.linux !== undefined && object.linux !== null)
-      ? LinuxContainerUser.fromPartial(object.linux)
+      ? LinuxContainerUser.create(object.linux)
       : undefined;
     return message;
   },
@@ -3449,10 +3365,7 @@ export const ContainerStatusRequest: MessageFns<ContainerStatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatusRequest>): ContainerStatusRequest {
-    return ContainerStatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatusRequest>): ContainerStatusRequest {
+  create(object: DeepPartial<ContainerStatusRequest> = {}): ContainerStatusRequest {
     const message = createBaseContainerStatusRequest();
     message.containerId = object.containerId ?? "";
     message.verbose = object.verbose ?? false;
@@ -3514,13 +3427,10 @@ export const ContainerStatusResponse: MessageFns<ContainerStatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerStatusResponse>): ContainerStatusResponse {
-    return ContainerStatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatusResponse>): ContainerStatusResponse {
+  create(object: DeepPartial<ContainerStatusResponse> = {}): ContainerStatusResponse {
     const message = createBaseContainerStatusResponse();
     message.status = (object.status !== undefined && object.status !== null)
-      ? ContainerStatus.fromPartial(object.status)
+      ? ContainerStatus.create(object.status)
       : undefined;
     message.info = (globalThis.Object.entries(object.info ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -3586,10 +3496,7 @@ export const ContainerStatusResponse_InfoEntry: MessageFns<ContainerStatusRespon
     }
   },
 
-  create(base?: DeepPartial<ContainerStatusResponse_InfoEntry>): ContainerStatusResponse_InfoEntry {
-    return ContainerStatusResponse_InfoEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerStatusResponse_InfoEntry>): ContainerStatusResponse_InfoEntry {
+  create(object: DeepPartial<ContainerStatusResponse_InfoEntry> = {}): ContainerStatusResponse_InfoEntry {
     const message = createBaseContainerStatusResponse_InfoEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -3648,14 +3555,11 @@ export const CpuUsage: MessageFns<CpuUsage> = {
     }
   },
 
-  create(base?: DeepPartial<CpuUsage>): CpuUsage {
-    return CpuUsage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CpuUsage>): CpuUsage {
+  create(object: DeepPartial<CpuUsage> = {}): CpuUsage {
     const message = createBaseCpuUsage();
     message.timestamp = object.timestamp ?? "0";
     message.usageCoreNanoSeconds = (object.usageCoreNanoSeconds !== undefined && object.usageCoreNanoSeconds !== null)
-      ? UInt64Value.fromPartial(object.usageCoreNanoSeconds)
+      ? UInt64Value.create(object.usageCoreNanoSeconds)
       : undefined;
     return message;
   },
@@ -3723,17 +3627,14 @@ export const CreateContainerRequest: MessageFns<CreateContainerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CreateContainerRequest>): CreateContainerRequest {
-    return CreateContainerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CreateContainerRequest>): CreateContainerRequest {
+  create(object: DeepPartial<CreateContainerRequest> = {}): CreateContainerRequest {
     const message = createBaseCreateContainerRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     message.config = (object.config !== undefined && object.config !== null)
-      ? ContainerConfig.fromPartial(object.config)
+      ? ContainerConfig.create(object.config)
       : undefined;
     message.sandboxConfig = (object.sandboxConfig !== undefined && object.sandboxConfig !== null)
-      ? PodSandboxConfig.fromPartial(object.sandboxConfig)
+      ? PodSandboxConfig.create(object.sandboxConfig)
       : undefined;
     return message;
   },
@@ -3779,10 +3680,7 @@ export const CreateContainerResponse: MessageFns<CreateContainerResponse> = {
     }
   },
 
-  create(base?: DeepPartial<CreateContainerResponse>): CreateContainerResponse {
-    return CreateContainerResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CreateContainerResponse>): CreateContainerResponse {
+  create(object: DeepPartial<CreateContainerResponse> = {}): CreateContainerResponse {
     const message = createBaseCreateContainerResponse();
     message.containerId = object.containerId ?? "";
     return message;
@@ -3851,10 +3749,7 @@ export const DNSConfig: MessageFns<DNSConfig> = {
     }
   },
 
-  create(base?: DeepPartial<DNSConfig>): DNSConfig {
-    return DNSConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DNSConfig>): DNSConfig {
+  create(object: DeepPartial<DNSConfig> = {}): DNSConfig {
     const message = createBaseDNSConfig();
     message.servers = object.servers?.map((e) => e) || [];
     message.searches = object.searches?.map((e) => e) || [];
@@ -3925,10 +3820,7 @@ export const Device: MessageFns<Device> = {
     }
   },
 
-  create(base?: DeepPartial<Device>): Device {
-    return Device.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Device>): Device {
+  create(object: DeepPartial<Device> = {}): Device {
     const message = createBaseDevice();
     message.containerPath = object.containerPath ?? "";
     message.hostPath = object.hostPath ?? "";
@@ -4032,10 +3924,7 @@ export const ExecRequest: MessageFns<ExecRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ExecRequest>): ExecRequest {
-    return ExecRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecRequest>): ExecRequest {
+  create(object: DeepPartial<ExecRequest> = {}): ExecRequest {
     const message = createBaseExecRequest();
     message.containerId = object.containerId ?? "";
     message.cmd = object.cmd?.map((e) => e) || [];
@@ -4087,10 +3976,7 @@ export const ExecResponse: MessageFns<ExecResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ExecResponse>): ExecResponse {
-    return ExecResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecResponse>): ExecResponse {
+  create(object: DeepPartial<ExecResponse> = {}): ExecResponse {
     const message = createBaseExecResponse();
     message.url = object.url ?? "";
     return message;
@@ -4159,10 +4045,7 @@ export const ExecSyncRequest: MessageFns<ExecSyncRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ExecSyncRequest>): ExecSyncRequest {
-    return ExecSyncRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecSyncRequest>): ExecSyncRequest {
+  create(object: DeepPartial<ExecSyncRequest> = {}): ExecSyncRequest {
     const message = createBaseExecSyncRequest();
     message.containerId = object.containerId ?? "";
     message.cmd = object.cmd?.map((e) => e) || [];
@@ -4233,10 +4116,7 @@ export const ExecSyncResponse: MessageFns<ExecSyncResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ExecSyncResponse>): ExecSyncResponse {
-    return ExecSyncResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecSyncResponse>): ExecSyncResponse {
+  create(object: DeepPartial<ExecSyncResponse> = {}): ExecSyncResponse {
     const message = createBaseExecSyncResponse();
     message.stdout = object.stdout ?? Buffer.alloc(0);
     message.stderr = object.stderr ?? Buffer.alloc(0);
@@ -4285,10 +4165,7 @@ export const FilesystemIdentifier: MessageFns<FilesystemIdentifier> = {
     }
   },
 
-  create(base?: DeepPartial<FilesystemIdentifier>): FilesystemIdentifier {
-    return FilesystemIdentifier.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FilesystemIdentifier>): FilesystemIdentifier {
+  create(object: DeepPartial<FilesystemIdentifier> = {}): FilesystemIdentifier {
     const message = createBaseFilesystemIdentifier();
     message.mountpoint = object.mountpoint ?? "";
     return message;
@@ -4368,20 +4245,17 @@ export const FilesystemUsage: MessageFns<FilesystemUsage> = {
     }
   },
 
-  create(base?: DeepPartial<FilesystemUsage>): FilesystemUsage {
-    return FilesystemUsage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FilesystemUsage>): FilesystemUsage {
+  create(object: DeepPartial<FilesystemUsage> = {}): FilesystemUsage {
     const message = createBaseFilesystemUsage();
     message.timestamp = object.timestamp ?? "0";
     message.fsId = (object.fsId !== undefined && object.fsId !== null)
-      ? FilesystemIdentifier.fromPartial(object.fsId)
+      ? FilesystemIdentifier.create(object.fsId)
       : undefined;
     message.usedBytes = (object.usedBytes !== undefined && object.usedBytes !== null)
-      ? UInt64Value.fromPartial(object.usedBytes)
+      ? UInt64Value.create(object.usedBytes)
       : undefined;
     message.inodesUsed = (object.inodesUsed !== undefined && object.inodesUsed !== null)
-      ? UInt64Value.fromPartial(object.inodesUsed)
+      ? UInt64Value.create(object.inodesUsed)
       : undefined;
     return message;
   },
@@ -4438,10 +4312,7 @@ export const HugepageLimit: MessageFns<HugepageLimit> = {
     }
   },
 
-  create(base?: DeepPartial<HugepageLimit>): HugepageLimit {
-    return HugepageLimit.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HugepageLimit>): HugepageLimit {
+  create(object: DeepPartial<HugepageLimit> = {}): HugepageLimit {
     const message = createBaseHugepageLimit();
     message.pageSize = object.pageSize ?? "";
     message.limit = object.limit ?? 0;
@@ -4511,10 +4382,7 @@ export const IDMapping: MessageFns<IDMapping> = {
     }
   },
 
-  create(base?: DeepPartial<IDMapping>): IDMapping {
-    return IDMapping.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<IDMapping>): IDMapping {
+  create(object: DeepPartial<IDMapping> = {}): IDMapping {
     const message = createBaseIDMapping();
     message.hostId = object.hostId ?? 0;
     message.containerId = object.containerId ?? 0;
@@ -4649,18 +4517,15 @@ export const Image: MessageFns<Image> = {
     }
   },
 
-  create(base?: DeepPartial<Image>): Image {
-    return Image.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Image>): Image {
+  create(object: DeepPartial<Image> = {}): Image {
     const message = createBaseImage();
     message.id = object.id ?? "";
     message.repoTags = object.repoTags?.map((e) => e) || [];
     message.repoDigests = object.repoDigests?.map((e) => e) || [];
     message.size = object.size ?? 0;
-    message.uid = (object.uid !== undefined && object.uid !== null) ? Int64Value.fromPartial(object.uid) : undefined;
+    message.uid = (object.uid !== undefined && object.uid !== null) ? Int64Value.create(object.uid) : undefined;
     message.username = object.username ?? "";
-    message.spec = (object.spec !== undefined && object.spec !== null) ? ImageSpec.fromPartial(object.spec) : undefined;
+    message.spec = (object.spec !== undefined && object.spec !== null) ? ImageSpec.create(object.spec) : undefined;
     message.pinned = object.pinned ?? false;
     return message;
   },
@@ -4706,13 +4571,10 @@ export const ImageFilter: MessageFns<ImageFilter> = {
     }
   },
 
-  create(base?: DeepPartial<ImageFilter>): ImageFilter {
-    return ImageFilter.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageFilter>): ImageFilter {
+  create(object: DeepPartial<ImageFilter> = {}): ImageFilter {
     const message = createBaseImageFilter();
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     return message;
   },
@@ -4747,10 +4609,7 @@ export const GetEventsRequest: MessageFns<GetEventsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GetEventsRequest>): GetEventsRequest {
-    return GetEventsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<GetEventsRequest>): GetEventsRequest {
+  create(_: DeepPartial<GetEventsRequest> = {}): GetEventsRequest {
     const message = createBaseGetEventsRequest();
     return message;
   },
@@ -4785,10 +4644,7 @@ export const ImageFsInfoRequest: MessageFns<ImageFsInfoRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ImageFsInfoRequest>): ImageFsInfoRequest {
-    return ImageFsInfoRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ImageFsInfoRequest>): ImageFsInfoRequest {
+  create(_: DeepPartial<ImageFsInfoRequest> = {}): ImageFsInfoRequest {
     const message = createBaseImageFsInfoRequest();
     return message;
   },
@@ -4834,12 +4690,9 @@ export const ImageFsInfoResponse: MessageFns<ImageFsInfoResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ImageFsInfoResponse>): ImageFsInfoResponse {
-    return ImageFsInfoResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageFsInfoResponse>): ImageFsInfoResponse {
+  create(object: DeepPartial<ImageFsInfoResponse> = {}): ImageFsInfoResponse {
     const message = createBaseImageFsInfoResponse();
-    message.imageFilesystems = object.imageFilesystems?.map((e) => FilesystemUsage.fromPartial(e)) || [];
+    message.imageFilesystems = object.imageFilesystems?.map((e) => FilesystemUsage.create(e)) || [];
     return message;
   },
 };
@@ -4920,10 +4773,7 @@ export const ImageSpec: MessageFns<ImageSpec> = {
     }
   },
 
-  create(base?: DeepPartial<ImageSpec>): ImageSpec {
-    return ImageSpec.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageSpec>): ImageSpec {
+  create(object: DeepPartial<ImageSpec> = {}): ImageSpec {
     const message = createBaseImageSpec();
     message.image = object.image ?? "";
     message.annotations = (globalThis.Object.entries(object.annotations ?? {}) as [string, string][]).reduce(
@@ -4992,10 +4842,7 @@ export const ImageSpec_AnnotationsEntry: MessageFns<ImageSpec_AnnotationsEntry> 
     }
   },
 
-  create(base?: DeepPartial<ImageSpec_AnnotationsEntry>): ImageSpec_AnnotationsEntry {
-    return ImageSpec_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageSpec_AnnotationsEntry>): ImageSpec_AnnotationsEntry {
+  create(object: DeepPartial<ImageSpec_AnnotationsEntry> = {}): ImageSpec_AnnotationsEntry {
     const message = createBaseImageSpec_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5054,13 +4901,10 @@ export const ImageStatusRequest: MessageFns<ImageStatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ImageStatusRequest>): ImageStatusRequest {
-    return ImageStatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageStatusRequest>): ImageStatusRequest {
+  create(object: DeepPartial<ImageStatusRequest> = {}): ImageStatusRequest {
     const message = createBaseImageStatusRequest();
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.verbose = object.verbose ?? false;
     return message;
@@ -5121,12 +4965,9 @@ export const ImageStatusResponse: MessageFns<ImageStatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ImageStatusResponse>): ImageStatusResponse {
-    return ImageStatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageStatusResponse>): ImageStatusResponse {
+  create(object: DeepPartial<ImageStatusResponse> = {}): ImageStatusResponse {
     const message = createBaseImageStatusResponse();
-    message.image = (object.image !== undefined && object.image !== null) ? Image.fromPartial(object.image) : undefined;
+    message.image = (object.image !== undefined && object.image !== null) ? Image.create(object.image) : undefined;
     message.info = (globalThis.Object.entries(object.info ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -5191,10 +5032,7 @@ export const ImageStatusResponse_InfoEntry: MessageFns<ImageStatusResponse_InfoE
     }
   },
 
-  create(base?: DeepPartial<ImageStatusResponse_InfoEntry>): ImageStatusResponse_InfoEntry {
-    return ImageStatusResponse_InfoEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImageStatusResponse_InfoEntry>): ImageStatusResponse_InfoEntry {
+  create(object: DeepPartial<ImageStatusResponse_InfoEntry> = {}): ImageStatusResponse_InfoEntry {
     const message = createBaseImageStatusResponse_InfoEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5242,10 +5080,7 @@ export const Int64Value: MessageFns<Int64Value> = {
     }
   },
 
-  create(base?: DeepPartial<Int64Value>): Int64Value {
-    return Int64Value.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Int64Value>): Int64Value {
+  create(object: DeepPartial<Int64Value> = {}): Int64Value {
     const message = createBaseInt64Value();
     message.value = object.value ?? 0;
     return message;
@@ -5303,10 +5138,7 @@ export const KeyValue: MessageFns<KeyValue> = {
     }
   },
 
-  create(base?: DeepPartial<KeyValue>): KeyValue {
-    return KeyValue.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<KeyValue>): KeyValue {
+  create(object: DeepPartial<KeyValue> = {}): KeyValue {
     const message = createBaseKeyValue();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5365,16 +5197,13 @@ export const LinuxContainerConfig: MessageFns<LinuxContainerConfig> = {
     }
   },
 
-  create(base?: DeepPartial<LinuxContainerConfig>): LinuxContainerConfig {
-    return LinuxContainerConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxContainerConfig>): LinuxContainerConfig {
+  create(object: DeepPartial<LinuxContainerConfig> = {}): LinuxContainerConfig {
     const message = createBaseLinuxContainerConfig();
     message.resources = (object.resources !== undefined && object.resources !== null)
-      ? LinuxContainerResources.fromPartial(object.resources)
+      ? LinuxContainerResources.create(object.resources)
       : undefined;
     message.securityContext = (object.securityContext !== undefined && object.securityContext !== null)
-      ? LinuxContainerSecurityContext.fromPartial(object.securityContext)
+      ? LinuxContainerSecurityContext.create(object.securityContext)
       : undefined;
     return message;
   },
@@ -5521,10 +5350,7 @@ export const LinuxContainerResources: MessageFns<LinuxContainerResources> = {
     }
   },
 
-  create(base?: DeepPartial<LinuxContainerResources>): LinuxContainerResources {
-    return LinuxContainerResources.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxContainerResources>): LinuxContainerResources {
+  create(object: DeepPartial<LinuxContainerResources> = {}): LinuxContainerResources {
     const message = createBaseLinuxContainerResources();
     message.cpuPeriod = object.cpuPeriod ?? 0;
     message.cpuQuota = object.cpuQuota ?? 0;
@@ -5533,7 +5359,7 @@ export const LinuxContainerResources: MessageFns<LinuxContainerResources> = {
     message.oomScoreAdj = object.oomScoreAdj ?? 0;
     message.cpusetCpus = object.cpusetCpus ?? "";
     message.cpusetMems = object.cpusetMems ?? "";
-    message.hugepageLimits = object.hugepageLimits?.map((e) => HugepageLimit.fromPartial(e)) || [];
+    message.hugepageLimits = object.hugepageLimits?.map((e) => HugepageLimit.create(e)) || [];
     message.unified = (globalThis.Object.entries(object.unified ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -5598,10 +5424,7 @@ export const LinuxContainerResources_UnifiedEntry: MessageFns<LinuxContainerReso
     }
   },
 
-  create(base?: DeepPartial<LinuxContainerResources_UnifiedEntry>): LinuxContainerResources_UnifiedEntry {
-    return LinuxContainerResources_UnifiedEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxContainerResources_UnifiedEntry>): LinuxContainerResources_UnifiedEntry {
+  create(object: DeepPartial<LinuxContainerResources_UnifiedEntry> = {}): LinuxContainerResources_UnifiedEntry {
     const message = createBaseLinuxContainerResources_UnifiedEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5857,26 +5680,23 @@ export const LinuxContainerSecurityContext: MessageFns<LinuxContainerSecurityCon
     }
   },
 
-  create(base?: DeepPartial<LinuxContainerSecurityContext>): LinuxContainerSecurityContext {
-    return LinuxContainerSecurityContext.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxContainerSecurityContext>): LinuxContainerSecurityContext {
+  create(object: DeepPartial<LinuxContainerSecurityContext> = {}): LinuxContainerSecurityContext {
     const message = createBaseLinuxContainerSecurityContext();
     message.capabilities = (object.capabilities !== undefined && object.capabilities !== null)
-      ? Capability.fromPartial(object.capabilities)
+      ? Capability.create(object.capabilities)
       : undefined;
     message.privileged = object.privileged ?? false;
     message.namespaceOptions = (object.namespaceOptions !== undefined && object.namespaceOptions !== null)
-      ? NamespaceOption.fromPartial(object.namespaceOptions)
+      ? NamespaceOption.create(object.namespaceOptions)
       : undefined;
     message.selinuxOptions = (object.selinuxOptions !== undefined && object.selinuxOptions !== null)
-      ? SELinuxOption.fromPartial(object.selinuxOptions)
+      ? SELinuxOption.create(object.selinuxOptions)
       : undefined;
     message.runAsUser = (object.runAsUser !== undefined && object.runAsUser !== null)
-      ? Int64Value.fromPartial(object.runAsUser)
+      ? Int64Value.create(object.runAsUser)
       : undefined;
     message.runAsGroup = (object.runAsGroup !== undefined && object.runAsGroup !== null)
-      ? Int64Value.fromPartial(object.runAsGroup)
+      ? Int64Value.create(object.runAsGroup)
       : undefined;
     message.runAsUsername = object.runAsUsername ?? "";
     message.readonlyRootfs = object.readonlyRootfs ?? false;
@@ -5885,10 +5705,10 @@ export const LinuxContainerSecurityContext: MessageFns<LinuxContainerSecurityCon
     message.maskedPaths = object.maskedPaths?.map((e) => e) || [];
     message.readonlyPaths = object.readonlyPaths?.map((e) => e) || [];
     message.seccomp = (object.seccomp !== undefined && object.seccomp !== null)
-      ? SecurityProfile.fromPartial(object.seccomp)
+      ? SecurityProfile.create(object.seccomp)
       : undefined;
     message.apparmor = (object.apparmor !== undefined && object.apparmor !== null)
-      ? SecurityProfile.fromPartial(object.apparmor)
+      ? SecurityProfile.create(object.apparmor)
       : undefined;
     message.apparmorProfile = object.apparmorProfile ?? "";
     message.seccompProfilePath = object.seccompProfilePath ?? "";
@@ -5973,10 +5793,7 @@ export const LinuxContainerUser: MessageFns<LinuxContainerUser> = {
     }
   },
 
-  create(base?: DeepPartial<LinuxContainerUser>): LinuxContainerUser {
-    return LinuxContainerUser.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxContainerUser>): LinuxContainerUser {
+  create(object: DeepPartial<LinuxContainerUser> = {}): LinuxContainerUser {
     const message = createBaseLinuxContainerUser();
     message.uid = object.uid ?? 0;
     message.gid = object.gid ?? 0;
@@ -6061,14 +5878,11 @@ export const LinuxPodSandboxConfig: MessageFns<LinuxPodSandboxConfig> = {
     }
   },
 
-  create(base?: DeepPartial<LinuxPodSandboxConfig>): LinuxPodSandboxConfig {
-    return LinuxPodSandboxConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxPodSandboxConfig>): LinuxPodSandboxConfig {
+  create(object: DeepPartial<LinuxPodSandboxConfig> = {}): LinuxPodSandboxConfig {
     const message = createBaseLinuxPodSandboxConfig();
     message.cgroupParent = object.cgroupParent ?? "";
     message.securityContext = (object.securityContext !== undefined && object.securityContext !== null)
-      ? LinuxSandboxSecurityContext.fromPartial(object.securityContext)
+      ? LinuxSandboxSecurityContext.create(object.securityContext)
       : undefined;
     message.sysctls = (globalThis.Object.entries(object.sysctls ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -6080,7 +5894,7 @@ export const LinuxPodSandboxConfig: MessageFns<LinuxPodSandboxConfig> = {
       {},
     );
     message.resources = (object.resources !== undefined && object.resources !== null)
-      ? LinuxContainerResources.fromPartial(object.resources)
+      ? LinuxContainerResources.create(object.resources)
       : undefined;
     return message;
   },
@@ -6137,10 +5951,7 @@ export const LinuxPodSandboxConfig_SysctlsEntry: MessageFns<LinuxPodSandboxConfi
     }
   },
 
-  create(base?: DeepPartial<LinuxPodSandboxConfig_SysctlsEntry>): LinuxPodSandboxConfig_SysctlsEntry {
-    return LinuxPodSandboxConfig_SysctlsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxPodSandboxConfig_SysctlsEntry>): LinuxPodSandboxConfig_SysctlsEntry {
+  create(object: DeepPartial<LinuxPodSandboxConfig_SysctlsEntry> = {}): LinuxPodSandboxConfig_SysctlsEntry {
     const message = createBaseLinuxPodSandboxConfig_SysctlsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -6188,13 +5999,10 @@ export const LinuxPodSandboxStatus: MessageFns<LinuxPodSandboxStatus> = {
     }
   },
 
-  create(base?: DeepPartial<LinuxPodSandboxStatus>): LinuxPodSandboxStatus {
-    return LinuxPodSandboxStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxPodSandboxStatus>): LinuxPodSandboxStatus {
+  create(object: DeepPartial<LinuxPodSandboxStatus> = {}): LinuxPodSandboxStatus {
     const message = createBaseLinuxPodSandboxStatus();
     message.namespaces = (object.namespaces !== undefined && object.namespaces !== null)
-      ? Namespace.fromPartial(object.namespaces)
+      ? Namespace.create(object.namespaces)
       : undefined;
     return message;
   },
@@ -6364,31 +6172,28 @@ export const LinuxSandboxSecurityContext: MessageFns<LinuxSandboxSecurityContext
     }
   },
 
-  create(base?: DeepPartial<LinuxSandboxSecurityContext>): LinuxSandboxSecurityContext {
-    return LinuxSandboxSecurityContext.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinuxSandboxSecurityContext>): LinuxSandboxSecurityContext {
+  create(object: DeepPartial<LinuxSandboxSecurityContext> = {}): LinuxSandboxSecurityContext {
     const message = createBaseLinuxSandboxSecurityContext();
     message.namespaceOptions = (object.namespaceOptions !== undefined && object.namespaceOptions !== null)
-      ? NamespaceOption.fromPartial(object.namespaceOptions)
+      ? NamespaceOption.create(object.namespaceOptions)
       : undefined;
     message.selinuxOptions = (object.selinuxOptions !== undefined && object.selinuxOptions !== null)
-      ? SELinuxOption.fromPartial(object.selinuxOptions)
+      ? SELinuxOption.create(object.selinuxOptions)
       : undefined;
     message.runAsUser = (object.runAsUser !== undefined && object.runAsUser !== null)
-      ? Int64Value.fromPartial(object.runAsUser)
+      ? Int64Value.create(object.runAsUser)
       : undefined;
     message.runAsGroup = (object.runAsGroup !== undefined && object.runAsGroup !== null)
-      ? Int64Value.fromPartial(object.runAsGroup)
+      ? Int64Value.create(object.runAsGroup)
       : undefined;
     message.readonlyRootfs = object.readonlyRootfs ?? false;
     message.supplementalGroups = object.supplementalGroups?.map((e) => e) || [];
     message.privileged = object.privileged ?? false;
     message.seccomp = (object.seccomp !== undefined && object.seccomp !== null)
-      ? SecurityProfile.fromPartial(object.seccomp)
+      ? SecurityProfile.create(object.seccomp)
       : undefined;
     message.apparmor = (object.apparmor !== undefined && object.apparmor !== null)
-      ? SecurityProfile.fromPartial(object.apparmor)
+      ? SecurityProfile.create(object.apparmor)
       : undefined;
     message.seccompProfilePath = object.seccompProfilePath ?? "";
     return message;
@@ -6435,13 +6240,10 @@ export const ListContainerStatsRequest: MessageFns<ListContainerStatsRequest> = 
     }
   },
 
-  create(base?: DeepPartial<ListContainerStatsRequest>): ListContainerStatsRequest {
-    return ListContainerStatsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListContainerStatsRequest>): ListContainerStatsRequest {
+  create(object: DeepPartial<ListContainerStatsRequest> = {}): ListContainerStatsRequest {
     const message = createBaseListContainerStatsRequest();
     message.filter = (object.filter !== undefined && object.filter !== null)
-      ? ContainerStatsFilter.fromPartial(object.filter)
+      ? ContainerStatsFilter.create(object.filter)
       : undefined;
     return message;
   },
@@ -6487,12 +6289,9 @@ export const ListContainerStatsResponse: MessageFns<ListContainerStatsResponse> 
     }
   },
 
-  create(base?: DeepPartial<ListContainerStatsResponse>): ListContainerStatsResponse {
-    return ListContainerStatsResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListContainerStatsResponse>): ListContainerStatsResponse {
+  create(object: DeepPartial<ListContainerStatsResponse> = {}): ListContainerStatsResponse {
     const message = createBaseListContainerStatsResponse();
-    message.stats = object.stats?.map((e) => ContainerStats.fromPartial(e)) || [];
+    message.stats = object.stats?.map((e) => ContainerStats.create(e)) || [];
     return message;
   },
 };
@@ -6537,13 +6336,10 @@ export const ListContainersRequest: MessageFns<ListContainersRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListContainersRequest>): ListContainersRequest {
-    return ListContainersRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListContainersRequest>): ListContainersRequest {
+  create(object: DeepPartial<ListContainersRequest> = {}): ListContainersRequest {
     const message = createBaseListContainersRequest();
     message.filter = (object.filter !== undefined && object.filter !== null)
-      ? ContainerFilter.fromPartial(object.filter)
+      ? ContainerFilter.create(object.filter)
       : undefined;
     return message;
   },
@@ -6589,12 +6385,9 @@ export const ListContainersResponse: MessageFns<ListContainersResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ListContainersResponse>): ListContainersResponse {
-    return ListContainersResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListContainersResponse>): ListContainersResponse {
+  create(object: DeepPartial<ListContainersResponse> = {}): ListContainersResponse {
     const message = createBaseListContainersResponse();
-    message.containers = object.containers?.map((e) => Container.fromPartial(e)) || [];
+    message.containers = object.containers?.map((e) => Container.create(e)) || [];
     return message;
   },
 };
@@ -6639,13 +6432,10 @@ export const ListImagesRequest: MessageFns<ListImagesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListImagesRequest>): ListImagesRequest {
-    return ListImagesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListImagesRequest>): ListImagesRequest {
+  create(object: DeepPartial<ListImagesRequest> = {}): ListImagesRequest {
     const message = createBaseListImagesRequest();
     message.filter = (object.filter !== undefined && object.filter !== null)
-      ? ImageFilter.fromPartial(object.filter)
+      ? ImageFilter.create(object.filter)
       : undefined;
     return message;
   },
@@ -6691,12 +6481,9 @@ export const ListImagesResponse: MessageFns<ListImagesResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ListImagesResponse>): ListImagesResponse {
-    return ListImagesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListImagesResponse>): ListImagesResponse {
+  create(object: DeepPartial<ListImagesResponse> = {}): ListImagesResponse {
     const message = createBaseListImagesResponse();
-    message.images = object.images?.map((e) => Image.fromPartial(e)) || [];
+    message.images = object.images?.map((e) => Image.create(e)) || [];
     return message;
   },
 };
@@ -6741,13 +6528,10 @@ export const ListPodSandboxRequest: MessageFns<ListPodSandboxRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListPodSandboxRequest>): ListPodSandboxRequest {
-    return ListPodSandboxRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListPodSandboxRequest>): ListPodSandboxRequest {
+  create(object: DeepPartial<ListPodSandboxRequest> = {}): ListPodSandboxRequest {
     const message = createBaseListPodSandboxRequest();
     message.filter = (object.filter !== undefined && object.filter !== null)
-      ? PodSandboxFilter.fromPartial(object.filter)
+      ? PodSandboxFilter.create(object.filter)
       : undefined;
     return message;
   },
@@ -6793,12 +6577,9 @@ export const ListPodSandboxResponse: MessageFns<ListPodSandboxResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ListPodSandboxResponse>): ListPodSandboxResponse {
-    return ListPodSandboxResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListPodSandboxResponse>): ListPodSandboxResponse {
+  create(object: DeepPartial<ListPodSandboxResponse> = {}): ListPodSandboxResponse {
     const message = createBaseListPodSandboxResponse();
-    message.items = object.items?.map((e) => PodSandbox.fromPartial(e)) || [];
+    message.items = object.items?.map((e) => PodSandbox.create(e)) || [];
     return message;
   },
 };
@@ -6854,14 +6635,11 @@ export const MemoryUsage: MessageFns<MemoryUsage> = {
     }
   },
 
-  create(base?: DeepPartial<MemoryUsage>): MemoryUsage {
-    return MemoryUsage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MemoryUsage>): MemoryUsage {
+  create(object: DeepPartial<MemoryUsage> = {}): MemoryUsage {
     const message = createBaseMemoryUsage();
     message.timestamp = object.timestamp ?? "0";
     message.workingSetBytes = (object.workingSetBytes !== undefined && object.workingSetBytes !== null)
-      ? UInt64Value.fromPartial(object.workingSetBytes)
+      ? UInt64Value.create(object.workingSetBytes)
       : undefined;
     return message;
   },
@@ -7017,21 +6795,18 @@ export const Mount: MessageFns<Mount> = {
     }
   },
 
-  create(base?: DeepPartial<Mount>): Mount {
-    return Mount.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Mount>): Mount {
+  create(object: DeepPartial<Mount> = {}): Mount {
     const message = createBaseMount();
     message.containerPath = object.containerPath ?? "";
     message.hostPath = object.hostPath ?? "";
     message.readonly = object.readonly ?? false;
     message.selinuxRelabel = object.selinuxRelabel ?? false;
     message.propagation = object.propagation ?? 0;
-    message.uidMappings = object.uidMappings?.map((e) => IDMapping.fromPartial(e)) || [];
-    message.gidMappings = object.gidMappings?.map((e) => IDMapping.fromPartial(e)) || [];
+    message.uidMappings = object.uidMappings?.map((e) => IDMapping.create(e)) || [];
+    message.gidMappings = object.gidMappings?.map((e) => IDMapping.create(e)) || [];
     message.recursiveReadOnly = object.recursiveReadOnly ?? false;
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.imageSubPath = object.imageSubPath ?? "";
     return message;
@@ -7078,13 +6853,10 @@ export const Namespace: MessageFns<Namespace> = {
     }
   },
 
-  create(base?: DeepPartial<Namespace>): Namespace {
-    return Namespace.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Namespace>): Namespace {
+  create(object: DeepPartial<Namespace> = {}): Namespace {
     const message = createBaseNamespace();
     message.options = (object.options !== undefined && object.options !== null)
-      ? NamespaceOption.fromPartial(object.options)
+      ? NamespaceOption.create(object.options)
       : undefined;
     return message;
   },
@@ -7174,17 +6946,14 @@ export const NamespaceOption: MessageFns<NamespaceOption> = {
     }
   },
 
-  create(base?: DeepPartial<NamespaceOption>): NamespaceOption {
-    return NamespaceOption.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NamespaceOption>): NamespaceOption {
+  create(object: DeepPartial<NamespaceOption> = {}): NamespaceOption {
     const message = createBaseNamespaceOption();
     message.network = object.network ?? 0;
     message.pid = object.pid ?? 0;
     message.ipc = object.ipc ?? 0;
     message.targetId = object.targetId ?? "";
     message.usernsOptions = (object.usernsOptions !== undefined && object.usernsOptions !== null)
-      ? UserNamespace.fromPartial(object.usernsOptions)
+      ? UserNamespace.create(object.usernsOptions)
       : undefined;
     return message;
   },
@@ -7230,10 +6999,7 @@ export const NetworkConfig: MessageFns<NetworkConfig> = {
     }
   },
 
-  create(base?: DeepPartial<NetworkConfig>): NetworkConfig {
-    return NetworkConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NetworkConfig>): NetworkConfig {
+  create(object: DeepPartial<NetworkConfig> = {}): NetworkConfig {
     const message = createBaseNetworkConfig();
     message.podCidr = object.podCidr ?? "";
     return message;
@@ -7280,10 +7046,7 @@ export const PodIP: MessageFns<PodIP> = {
     }
   },
 
-  create(base?: DeepPartial<PodIP>): PodIP {
-    return PodIP.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodIP>): PodIP {
+  create(object: DeepPartial<PodIP> = {}): PodIP {
     const message = createBasePodIP();
     message.ip = object.ip ?? "";
     return message;
@@ -7402,14 +7165,11 @@ export const PodSandbox: MessageFns<PodSandbox> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandbox>): PodSandbox {
-    return PodSandbox.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandbox>): PodSandbox {
+  create(object: DeepPartial<PodSandbox> = {}): PodSandbox {
     const message = createBasePodSandbox();
     message.id = object.id ?? "";
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? PodSandboxMetadata.fromPartial(object.metadata)
+      ? PodSandboxMetadata.create(object.metadata)
       : undefined;
     message.state = object.state ?? 0;
     message.createdAt = object.createdAt ?? "0";
@@ -7487,10 +7247,7 @@ export const PodSandbox_LabelsEntry: MessageFns<PodSandbox_LabelsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandbox_LabelsEntry>): PodSandbox_LabelsEntry {
-    return PodSandbox_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandbox_LabelsEntry>): PodSandbox_LabelsEntry {
+  create(object: DeepPartial<PodSandbox_LabelsEntry> = {}): PodSandbox_LabelsEntry {
     const message = createBasePodSandbox_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -7549,10 +7306,7 @@ export const PodSandbox_AnnotationsEntry: MessageFns<PodSandbox_AnnotationsEntry
     }
   },
 
-  create(base?: DeepPartial<PodSandbox_AnnotationsEntry>): PodSandbox_AnnotationsEntry {
-    return PodSandbox_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandbox_AnnotationsEntry>): PodSandbox_AnnotationsEntry {
+  create(object: DeepPartial<PodSandbox_AnnotationsEntry> = {}): PodSandbox_AnnotationsEntry {
     const message = createBasePodSandbox_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -7692,20 +7446,17 @@ export const PodSandboxConfig: MessageFns<PodSandboxConfig> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxConfig>): PodSandboxConfig {
-    return PodSandboxConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxConfig>): PodSandboxConfig {
+  create(object: DeepPartial<PodSandboxConfig> = {}): PodSandboxConfig {
     const message = createBasePodSandboxConfig();
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? PodSandboxMetadata.fromPartial(object.metadata)
+      ? PodSandboxMetadata.create(object.metadata)
       : undefined;
     message.hostname = object.hostname ?? "";
     message.logDirectory = object.logDirectory ?? "";
     message.dnsConfig = (object.dnsConfig !== undefined && object.dnsConfig !== null)
-      ? DNSConfig.fromPartial(object.dnsConfig)
+      ? DNSConfig.create(object.dnsConfig)
       : undefined;
-    message.portMappings = object.portMappings?.map((e) => PortMapping.fromPartial(e)) || [];
+    message.portMappings = object.portMappings?.map((e) => PortMapping.create(e)) || [];
     message.labels = (globalThis.Object.entries(object.labels ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -7725,7 +7476,7 @@ export const PodSandboxConfig: MessageFns<PodSandboxConfig> = {
       {},
     );
     message.linux = (object.linux !== undefined && object.linux !== null)
-      ? LinuxPodSandboxConfig.fromPartial(object.linux)
+      ? LinuxPodSandboxConfig.create(object.linux)
       : undefined;
     return message;
   },
@@ -7782,10 +7533,7 @@ export const PodSandboxConfig_LabelsEntry: MessageFns<PodSandboxConfig_LabelsEnt
     }
   },
 
-  create(base?: DeepPartial<PodSandboxConfig_LabelsEntry>): PodSandboxConfig_LabelsEntry {
-    return PodSandboxConfig_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxConfig_LabelsEntry>): PodSandboxConfig_LabelsEntry {
+  create(object: DeepPartial<PodSandboxConfig_LabelsEntry> = {}): PodSandboxConfig_LabelsEntry {
     const message = createBasePodSandboxConfig_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -7844,10 +7592,7 @@ export const PodSandboxConfig_AnnotationsEntry: MessageFns<PodSandboxConfig_Anno
     }
   },
 
-  create(base?: DeepPartial<PodSandboxConfig_AnnotationsEntry>): PodSandboxConfig_AnnotationsEntry {
-    return PodSandboxConfig_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxConfig_AnnotationsEntry>): PodSandboxConfig_AnnotationsEntry {
+  create(object: DeepPartial<PodSandboxConfig_AnnotationsEntry> = {}): PodSandboxConfig_AnnotationsEntry {
     const message = createBasePodSandboxConfig_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -7920,14 +7665,11 @@ export const PodSandboxFilter: MessageFns<PodSandboxFilter> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxFilter>): PodSandboxFilter {
-    return PodSandboxFilter.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxFilter>): PodSandboxFilter {
+  create(object: DeepPartial<PodSandboxFilter> = {}): PodSandboxFilter {
     const message = createBasePodSandboxFilter();
     message.id = object.id ?? "";
     message.state = (object.state !== undefined && object.state !== null)
-      ? PodSandboxStateValue.fromPartial(object.state)
+      ? PodSandboxStateValue.create(object.state)
       : undefined;
     message.labelSelector = (globalThis.Object.entries(object.labelSelector ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -7993,10 +7735,7 @@ export const PodSandboxFilter_LabelSelectorEntry: MessageFns<PodSandboxFilter_La
     }
   },
 
-  create(base?: DeepPartial<PodSandboxFilter_LabelSelectorEntry>): PodSandboxFilter_LabelSelectorEntry {
-    return PodSandboxFilter_LabelSelectorEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxFilter_LabelSelectorEntry>): PodSandboxFilter_LabelSelectorEntry {
+  create(object: DeepPartial<PodSandboxFilter_LabelSelectorEntry> = {}): PodSandboxFilter_LabelSelectorEntry {
     const message = createBasePodSandboxFilter_LabelSelectorEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -8077,10 +7816,7 @@ export const PodSandboxMetadata: MessageFns<PodSandboxMetadata> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxMetadata>): PodSandboxMetadata {
-    return PodSandboxMetadata.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxMetadata>): PodSandboxMetadata {
+  create(object: DeepPartial<PodSandboxMetadata> = {}): PodSandboxMetadata {
     const message = createBasePodSandboxMetadata();
     message.name = object.name ?? "";
     message.uid = object.uid ?? "";
@@ -8141,13 +7877,10 @@ export const PodSandboxNetworkStatus: MessageFns<PodSandboxNetworkStatus> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxNetworkStatus>): PodSandboxNetworkStatus {
-    return PodSandboxNetworkStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxNetworkStatus>): PodSandboxNetworkStatus {
+  create(object: DeepPartial<PodSandboxNetworkStatus> = {}): PodSandboxNetworkStatus {
     const message = createBasePodSandboxNetworkStatus();
     message.ip = object.ip ?? "";
-    message.additionalIps = object.additionalIps?.map((e) => PodIP.fromPartial(e)) || [];
+    message.additionalIps = object.additionalIps?.map((e) => PodIP.create(e)) || [];
     return message;
   },
 };
@@ -8192,10 +7925,7 @@ export const PodSandboxStateValue: MessageFns<PodSandboxStateValue> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStateValue>): PodSandboxStateValue {
-    return PodSandboxStateValue.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStateValue>): PodSandboxStateValue {
+  create(object: DeepPartial<PodSandboxStateValue> = {}): PodSandboxStateValue {
     const message = createBasePodSandboxStateValue();
     message.state = object.state ?? 0;
     return message;
@@ -8346,22 +8076,19 @@ export const PodSandboxStatus: MessageFns<PodSandboxStatus> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatus>): PodSandboxStatus {
-    return PodSandboxStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatus>): PodSandboxStatus {
+  create(object: DeepPartial<PodSandboxStatus> = {}): PodSandboxStatus {
     const message = createBasePodSandboxStatus();
     message.id = object.id ?? "";
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
-      ? PodSandboxMetadata.fromPartial(object.metadata)
+      ? PodSandboxMetadata.create(object.metadata)
       : undefined;
     message.state = object.state ?? 0;
     message.createdAt = object.createdAt ?? "0";
     message.network = (object.network !== undefined && object.network !== null)
-      ? PodSandboxNetworkStatus.fromPartial(object.network)
+      ? PodSandboxNetworkStatus.create(object.network)
       : undefined;
     message.linux = (object.linux !== undefined && object.linux !== null)
-      ? LinuxPodSandboxStatus.fromPartial(object.linux)
+      ? LinuxPodSandboxStatus.create(object.linux)
       : undefined;
     message.labels = (globalThis.Object.entries(object.labels ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -8437,10 +8164,7 @@ export const PodSandboxStatus_LabelsEntry: MessageFns<PodSandboxStatus_LabelsEnt
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatus_LabelsEntry>): PodSandboxStatus_LabelsEntry {
-    return PodSandboxStatus_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatus_LabelsEntry>): PodSandboxStatus_LabelsEntry {
+  create(object: DeepPartial<PodSandboxStatus_LabelsEntry> = {}): PodSandboxStatus_LabelsEntry {
     const message = createBasePodSandboxStatus_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -8499,10 +8223,7 @@ export const PodSandboxStatus_AnnotationsEntry: MessageFns<PodSandboxStatus_Anno
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatus_AnnotationsEntry>): PodSandboxStatus_AnnotationsEntry {
-    return PodSandboxStatus_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatus_AnnotationsEntry>): PodSandboxStatus_AnnotationsEntry {
+  create(object: DeepPartial<PodSandboxStatus_AnnotationsEntry> = {}): PodSandboxStatus_AnnotationsEntry {
     const message = createBasePodSandboxStatus_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -8561,10 +8282,7 @@ export const PodSandboxStatusRequest: MessageFns<PodSandboxStatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatusRequest>): PodSandboxStatusRequest {
-    return PodSandboxStatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatusRequest>): PodSandboxStatusRequest {
+  create(object: DeepPartial<PodSandboxStatusRequest> = {}): PodSandboxStatusRequest {
     const message = createBasePodSandboxStatusRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     message.verbose = object.verbose ?? false;
@@ -8626,13 +8344,10 @@ export const PodSandboxStatusResponse: MessageFns<PodSandboxStatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatusResponse>): PodSandboxStatusResponse {
-    return PodSandboxStatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatusResponse>): PodSandboxStatusResponse {
+  create(object: DeepPartial<PodSandboxStatusResponse> = {}): PodSandboxStatusResponse {
     const message = createBasePodSandboxStatusResponse();
     message.status = (object.status !== undefined && object.status !== null)
-      ? PodSandboxStatus.fromPartial(object.status)
+      ? PodSandboxStatus.create(object.status)
       : undefined;
     message.info = (globalThis.Object.entries(object.info ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -8698,10 +8413,7 @@ export const PodSandboxStatusResponse_InfoEntry: MessageFns<PodSandboxStatusResp
     }
   },
 
-  create(base?: DeepPartial<PodSandboxStatusResponse_InfoEntry>): PodSandboxStatusResponse_InfoEntry {
-    return PodSandboxStatusResponse_InfoEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodSandboxStatusResponse_InfoEntry>): PodSandboxStatusResponse_InfoEntry {
+  create(object: DeepPartial<PodSandboxStatusResponse_InfoEntry> = {}): PodSandboxStatusResponse_InfoEntry {
     const message = createBasePodSandboxStatusResponse_InfoEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -8774,10 +8486,7 @@ export const PortForwardRequest: MessageFns<PortForwardRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PortForwardRequest>): PortForwardRequest {
-    return PortForwardRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PortForwardRequest>): PortForwardRequest {
+  create(object: DeepPartial<PortForwardRequest> = {}): PortForwardRequest {
     const message = createBasePortForwardRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     message.port = object.port?.map((e) => e) || [];
@@ -8825,10 +8534,7 @@ export const PortForwardResponse: MessageFns<PortForwardResponse> = {
     }
   },
 
-  create(base?: DeepPartial<PortForwardResponse>): PortForwardResponse {
-    return PortForwardResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PortForwardResponse>): PortForwardResponse {
+  create(object: DeepPartial<PortForwardResponse> = {}): PortForwardResponse {
     const message = createBasePortForwardResponse();
     message.url = object.url ?? "";
     return message;
@@ -8908,10 +8614,7 @@ export const PortMapping: MessageFns<PortMapping> = {
     }
   },
 
-  create(base?: DeepPartial<PortMapping>): PortMapping {
-    return PortMapping.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PortMapping>): PortMapping {
+  create(object: DeepPartial<PortMapping> = {}): PortMapping {
     const message = createBasePortMapping();
     message.protocol = object.protocol ?? 0;
     message.containerPort = object.containerPort ?? 0;
@@ -8983,19 +8686,16 @@ export const PullImageRequest: MessageFns<PullImageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PullImageRequest>): PullImageRequest {
-    return PullImageRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PullImageRequest>): PullImageRequest {
+  create(object: DeepPartial<PullImageRequest> = {}): PullImageRequest {
     const message = createBasePullImageRequest();
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     message.auth = (object.auth !== undefined && object.auth !== null)
-      ? AuthConfig.fromPartial(object.auth)
+      ? AuthConfig.create(object.auth)
       : undefined;
     message.sandboxConfig = (object.sandboxConfig !== undefined && object.sandboxConfig !== null)
-      ? PodSandboxConfig.fromPartial(object.sandboxConfig)
+      ? PodSandboxConfig.create(object.sandboxConfig)
       : undefined;
     return message;
   },
@@ -9041,10 +8741,7 @@ export const PullImageResponse: MessageFns<PullImageResponse> = {
     }
   },
 
-  create(base?: DeepPartial<PullImageResponse>): PullImageResponse {
-    return PullImageResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PullImageResponse>): PullImageResponse {
+  create(object: DeepPartial<PullImageResponse> = {}): PullImageResponse {
     const message = createBasePullImageResponse();
     message.imageRef = object.imageRef ?? "";
     return message;
@@ -9091,10 +8788,7 @@ export const RemoveContainerRequest: MessageFns<RemoveContainerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveContainerRequest>): RemoveContainerRequest {
-    return RemoveContainerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemoveContainerRequest>): RemoveContainerRequest {
+  create(object: DeepPartial<RemoveContainerRequest> = {}): RemoveContainerRequest {
     const message = createBaseRemoveContainerRequest();
     message.containerId = object.containerId ?? "";
     return message;
@@ -9130,10 +8824,7 @@ export const RemoveContainerResponse: MessageFns<RemoveContainerResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveContainerResponse>): RemoveContainerResponse {
-    return RemoveContainerResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemoveContainerResponse>): RemoveContainerResponse {
+  create(_: DeepPartial<RemoveContainerResponse> = {}): RemoveContainerResponse {
     const message = createBaseRemoveContainerResponse();
     return message;
   },
@@ -9179,13 +8870,10 @@ export const RemoveImageRequest: MessageFns<RemoveImageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveImageRequest>): RemoveImageRequest {
-    return RemoveImageRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemoveImageRequest>): RemoveImageRequest {
+  create(object: DeepPartial<RemoveImageRequest> = {}): RemoveImageRequest {
     const message = createBaseRemoveImageRequest();
     message.image = (object.image !== undefined && object.image !== null)
-      ? ImageSpec.fromPartial(object.image)
+      ? ImageSpec.create(object.image)
       : undefined;
     return message;
   },
@@ -9220,10 +8908,7 @@ export const RemoveImageResponse: MessageFns<RemoveImageResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveImageResponse>): RemoveImageResponse {
-    return RemoveImageResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemoveImageResponse>): RemoveImageResponse {
+  create(_: DeepPartial<RemoveImageResponse> = {}): RemoveImageResponse {
     const message = createBaseRemoveImageResponse();
     return message;
   },
@@ -9269,10 +8954,7 @@ export const RemovePodSandboxRequest: MessageFns<RemovePodSandboxRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemovePodSandboxRequest>): RemovePodSandboxRequest {
-    return RemovePodSandboxRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemovePodSandboxRequest>): RemovePodSandboxRequest {
+  create(object: DeepPartial<RemovePodSandboxRequest> = {}): RemovePodSandboxRequest {
     const message = createBaseRemovePodSandboxRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     return message;
@@ -9308,10 +8990,7 @@ export const RemovePodSandboxResponse: MessageFns<RemovePodSandboxResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RemovePodSandboxResponse>): RemovePodSandboxResponse {
-    return RemovePodSandboxResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemovePodSandboxResponse>): RemovePodSandboxResponse {
+  create(_: DeepPartial<RemovePodSandboxResponse> = {}): RemovePodSandboxResponse {
     const message = createBaseRemovePodSandboxResponse();
     return message;
   },
@@ -9357,10 +9036,7 @@ export const ReopenContainerLogRequest: MessageFns<ReopenContainerLogRequest> = 
     }
   },
 
-  create(base?: DeepPartial<ReopenContainerLogRequest>): ReopenContainerLogRequest {
-    return ReopenContainerLogRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ReopenContainerLogRequest>): ReopenContainerLogRequest {
+  create(object: DeepPartial<ReopenContainerLogRequest> = {}): ReopenContainerLogRequest {
     const message = createBaseReopenContainerLogRequest();
     message.containerId = object.containerId ?? "";
     return message;
@@ -9396,10 +9072,7 @@ export const ReopenContainerLogResponse: MessageFns<ReopenContainerLogResponse> 
     }
   },
 
-  create(base?: DeepPartial<ReopenContainerLogResponse>): ReopenContainerLogResponse {
-    return ReopenContainerLogResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ReopenContainerLogResponse>): ReopenContainerLogResponse {
+  create(_: DeepPartial<ReopenContainerLogResponse> = {}): ReopenContainerLogResponse {
     const message = createBaseReopenContainerLogResponse();
     return message;
   },
@@ -9456,13 +9129,10 @@ export const RunPodSandboxRequest: MessageFns<RunPodSandboxRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RunPodSandboxRequest>): RunPodSandboxRequest {
-    return RunPodSandboxRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RunPodSandboxRequest>): RunPodSandboxRequest {
+  create(object: DeepPartial<RunPodSandboxRequest> = {}): RunPodSandboxRequest {
     const message = createBaseRunPodSandboxRequest();
     message.config = (object.config !== undefined && object.config !== null)
-      ? PodSandboxConfig.fromPartial(object.config)
+      ? PodSandboxConfig.create(object.config)
       : undefined;
     message.runtimeHandler = object.runtimeHandler ?? "";
     return message;
@@ -9509,10 +9179,7 @@ export const RunPodSandboxResponse: MessageFns<RunPodSandboxResponse> = {
     }
   },
 
-  create(base?: DeepPartial<RunPodSandboxResponse>): RunPodSandboxResponse {
-    return RunPodSandboxResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RunPodSandboxResponse>): RunPodSandboxResponse {
+  create(object: DeepPartial<RunPodSandboxResponse> = {}): RunPodSandboxResponse {
     const message = createBaseRunPodSandboxResponse();
     message.podSandboxId = object.podSandboxId ?? "";
     return message;
@@ -9592,10 +9259,7 @@ export const RuntimeCondition: MessageFns<RuntimeCondition> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeCondition>): RuntimeCondition {
-    return RuntimeCondition.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeCondition>): RuntimeCondition {
+  create(object: DeepPartial<RuntimeCondition> = {}): RuntimeCondition {
     const message = createBaseRuntimeCondition();
     message.type = object.type ?? "";
     message.status = object.status ?? false;
@@ -9645,13 +9309,10 @@ export const RuntimeConfig: MessageFns<RuntimeConfig> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeConfig>): RuntimeConfig {
-    return RuntimeConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeConfig>): RuntimeConfig {
+  create(object: DeepPartial<RuntimeConfig> = {}): RuntimeConfig {
     const message = createBaseRuntimeConfig();
     message.networkConfig = (object.networkConfig !== undefined && object.networkConfig !== null)
-      ? NetworkConfig.fromPartial(object.networkConfig)
+      ? NetworkConfig.create(object.networkConfig)
       : undefined;
     return message;
   },
@@ -9697,10 +9358,7 @@ export const RuntimeFeatures: MessageFns<RuntimeFeatures> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeFeatures>): RuntimeFeatures {
-    return RuntimeFeatures.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeFeatures>): RuntimeFeatures {
+  create(object: DeepPartial<RuntimeFeatures> = {}): RuntimeFeatures {
     const message = createBaseRuntimeFeatures();
     message.supplementalGroupsPolicy = object.supplementalGroupsPolicy ?? false;
     return message;
@@ -9758,14 +9416,11 @@ export const RuntimeHandler: MessageFns<RuntimeHandler> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeHandler>): RuntimeHandler {
-    return RuntimeHandler.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeHandler>): RuntimeHandler {
+  create(object: DeepPartial<RuntimeHandler> = {}): RuntimeHandler {
     const message = createBaseRuntimeHandler();
     message.name = object.name ?? "";
     message.features = (object.features !== undefined && object.features !== null)
-      ? RuntimeHandlerFeatures.fromPartial(object.features)
+      ? RuntimeHandlerFeatures.create(object.features)
       : undefined;
     return message;
   },
@@ -9822,10 +9477,7 @@ export const RuntimeHandlerFeatures: MessageFns<RuntimeHandlerFeatures> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeHandlerFeatures>): RuntimeHandlerFeatures {
-    return RuntimeHandlerFeatures.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeHandlerFeatures>): RuntimeHandlerFeatures {
+  create(object: DeepPartial<RuntimeHandlerFeatures> = {}): RuntimeHandlerFeatures {
     const message = createBaseRuntimeHandlerFeatures();
     message.recursiveReadOnlyMounts = object.recursiveReadOnlyMounts ?? false;
     message.userNamespaces = object.userNamespaces ?? false;
@@ -9873,12 +9525,9 @@ export const RuntimeStatus: MessageFns<RuntimeStatus> = {
     }
   },
 
-  create(base?: DeepPartial<RuntimeStatus>): RuntimeStatus {
-    return RuntimeStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RuntimeStatus>): RuntimeStatus {
+  create(object: DeepPartial<RuntimeStatus> = {}): RuntimeStatus {
     const message = createBaseRuntimeStatus();
-    message.conditions = object.conditions?.map((e) => RuntimeCondition.fromPartial(e)) || [];
+    message.conditions = object.conditions?.map((e) => RuntimeCondition.create(e)) || [];
     return message;
   },
 };
@@ -9956,10 +9605,7 @@ export const SELinuxOption: MessageFns<SELinuxOption> = {
     }
   },
 
-  create(base?: DeepPartial<SELinuxOption>): SELinuxOption {
-    return SELinuxOption.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SELinuxOption>): SELinuxOption {
+  create(object: DeepPartial<SELinuxOption> = {}): SELinuxOption {
     const message = createBaseSELinuxOption();
     message.user = object.user ?? "";
     message.role = object.role ?? "";
@@ -10020,10 +9666,7 @@ export const SecurityProfile: MessageFns<SecurityProfile> = {
     }
   },
 
-  create(base?: DeepPartial<SecurityProfile>): SecurityProfile {
-    return SecurityProfile.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SecurityProfile>): SecurityProfile {
+  create(object: DeepPartial<SecurityProfile> = {}): SecurityProfile {
     const message = createBaseSecurityProfile();
     message.profileType = object.profileType ?? 0;
     message.localhostRef = object.localhostRef ?? "";
@@ -10071,10 +9714,7 @@ export const StartContainerRequest: MessageFns<StartContainerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StartContainerRequest>): StartContainerRequest {
-    return StartContainerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StartContainerRequest>): StartContainerRequest {
+  create(object: DeepPartial<StartContainerRequest> = {}): StartContainerRequest {
     const message = createBaseStartContainerRequest();
     message.containerId = object.containerId ?? "";
     return message;
@@ -10110,10 +9750,7 @@ export const StartContainerResponse: MessageFns<StartContainerResponse> = {
     }
   },
 
-  create(base?: DeepPartial<StartContainerResponse>): StartContainerResponse {
-    return StartContainerResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StartContainerResponse>): StartContainerResponse {
+  create(_: DeepPartial<StartContainerResponse> = {}): StartContainerResponse {
     const message = createBaseStartContainerResponse();
     return message;
   },
@@ -10159,10 +9796,7 @@ export const StatusRequest: MessageFns<StatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StatusRequest>): StatusRequest {
-    return StatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StatusRequest>): StatusRequest {
+  create(object: DeepPartial<StatusRequest> = {}): StatusRequest {
     const message = createBaseStatusRequest();
     message.verbose = object.verbose ?? false;
     return message;
@@ -10245,13 +9879,10 @@ export const StatusResponse: MessageFns<StatusResponse> = {
     }
   },
 
-  create(base?: DeepPartial<StatusResponse>): StatusResponse {
-    return StatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StatusResponse>): StatusResponse {
+  create(object: DeepPartial<StatusResponse> = {}): StatusResponse {
     const message = createBaseStatusResponse();
     message.status = (object.status !== undefined && object.status !== null)
-      ? RuntimeStatus.fromPartial(object.status)
+      ? RuntimeStatus.create(object.status)
       : undefined;
     message.info = (globalThis.Object.entries(object.info ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -10262,9 +9893,9 @@ export const StatusResponse: MessageFns<StatusResponse> = {
       },
       {},
     );
-    message.runtimeHandlers = object.runtimeHandlers?.map((e) => RuntimeHandler.fromPartial(e)) || [];
+    message.runtimeHandlers = object.runtimeHandlers?.map((e) => RuntimeHandler.create(e)) || [];
     message.features = (object.features !== undefined && object.features !== null)
-      ? RuntimeFeatures.fromPartial(object.features)
+      ? RuntimeFeatures.create(object.features)
       : undefined;
     return message;
   },
@@ -10321,10 +9952,7 @@ export const StatusResponse_InfoEntry: MessageFns<StatusResponse_InfoEntry> = {
     }
   },
 
-  create(base?: DeepPartial<StatusResponse_InfoEntry>): StatusResponse_InfoEntry {
-    return StatusResponse_InfoEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StatusResponse_InfoEntry>): StatusResponse_InfoEntry {
+  create(object: DeepPartial<StatusResponse_InfoEntry> = {}): StatusResponse_InfoEntry {
     const message = createBaseStatusResponse_InfoEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -10383,10 +10011,7 @@ export const StopContainerRequest: MessageFns<StopContainerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StopContainerRequest>): StopContainerRequest {
-    return StopContainerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StopContainerRequest>): StopContainerRequest {
+  create(object: DeepPartial<StopContainerRequest> = {}): StopContainerRequest {
     const message = createBaseStopContainerRequest();
     message.containerId = object.containerId ?? "";
     message.timeout = object.timeout ?? 0;
@@ -10423,10 +10048,7 @@ export const StopContainerResponse: MessageFns<StopContainerResponse> = {
     }
   },
 
-  create(base?: DeepPartial<StopContainerResponse>): StopContainerResponse {
-    return StopContainerResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StopContainerResponse>): StopContainerResponse {
+  create(_: DeepPartial<StopContainerResponse> = {}): StopContainerResponse {
     const message = createBaseStopContainerResponse();
     return message;
   },
@@ -10472,10 +10094,7 @@ export const StopPodSandboxRequest: MessageFns<StopPodSandboxRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StopPodSandboxRequest>): StopPodSandboxRequest {
-    return StopPodSandboxRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StopPodSandboxRequest>): StopPodSandboxRequest {
+  create(object: DeepPartial<StopPodSandboxRequest> = {}): StopPodSandboxRequest {
     const message = createBaseStopPodSandboxRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     return message;
@@ -10511,10 +10130,7 @@ export const StopPodSandboxResponse: MessageFns<StopPodSandboxResponse> = {
     }
   },
 
-  create(base?: DeepPartial<StopPodSandboxResponse>): StopPodSandboxResponse {
-    return StopPodSandboxResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StopPodSandboxResponse>): StopPodSandboxResponse {
+  create(_: DeepPartial<StopPodSandboxResponse> = {}): StopPodSandboxResponse {
     const message = createBaseStopPodSandboxResponse();
     return message;
   },
@@ -10560,10 +10176,7 @@ export const UInt64Value: MessageFns<UInt64Value> = {
     }
   },
 
-  create(base?: DeepPartial<UInt64Value>): UInt64Value {
-    return UInt64Value.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UInt64Value>): UInt64Value {
+  create(object: DeepPartial<UInt64Value> = {}): UInt64Value {
     const message = createBaseUInt64Value();
     message.value = object.value ?? 0;
     return message;
@@ -10647,17 +10260,14 @@ export const UpdateContainerResourcesRequest: MessageFns<UpdateContainerResource
     }
   },
 
-  create(base?: DeepPartial<UpdateContainerResourcesRequest>): UpdateContainerResourcesRequest {
-    return UpdateContainerResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UpdateContainerResourcesRequest>): UpdateContainerResourcesRequest {
+  create(object: DeepPartial<UpdateContainerResourcesRequest> = {}): UpdateContainerResourcesRequest {
     const message = createBaseUpdateContainerResourcesRequest();
     message.containerId = object.containerId ?? "";
     message.linux = (object.linux !== undefined && object.linux !== null)
-      ? LinuxContainerResources.fromPartial(object.linux)
+      ? LinuxContainerResources.create(object.linux)
       : undefined;
     message.windows = (object.windows !== undefined && object.windows !== null)
-      ? WindowsContainerResources.fromPartial(object.windows)
+      ? WindowsContainerResources.create(object.windows)
       : undefined;
     message.annotations = (globalThis.Object.entries(object.annotations ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -10728,14 +10338,7 @@ export const UpdateContainerResourcesRequest_AnnotationsEntry: MessageFns<
     }
   },
 
-  create(
-    base?: DeepPartial<UpdateContainerResourcesRequest_AnnotationsEntry>,
-  ): UpdateContainerResourcesRequest_AnnotationsEntry {
-    return UpdateContainerResourcesRequest_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<UpdateContainerResourcesRequest_AnnotationsEntry>,
-  ): UpdateContainerResourcesRequest_AnnotationsEntry {
+  create(object: DeepPartial<UpdateContainerResourcesRequest_AnnotationsEntry> = {}): UpdateContainerResourcesRequest_AnnotationsEntry {
     const message = createBaseUpdateContainerResourcesRequest_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -10772,10 +10375,7 @@ export const UpdateContainerResourcesResponse: MessageFns<UpdateContainerResourc
     }
   },
 
-  create(base?: DeepPartial<UpdateContainerResourcesResponse>): UpdateContainerResourcesResponse {
-    return UpdateContainerResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<UpdateContainerResourcesResponse>): UpdateContainerResourcesResponse {
+  create(_: DeepPartial<UpdateContainerResourcesResponse> = {}): UpdateContainerResourcesResponse {
     const message = createBaseUpdateContainerResourcesResponse();
     return message;
   },
@@ -10832,14 +10432,11 @@ export const UpdatePodSandboxResourcesRequest: MessageFns<UpdatePodSandboxResour
     }
   },
 
-  create(base?: DeepPartial<UpdatePodSandboxResourcesRequest>): UpdatePodSandboxResourcesRequest {
-    return UpdatePodSandboxResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UpdatePodSandboxResourcesRequest>): UpdatePodSandboxResourcesRequest {
+  create(object: DeepPartial<UpdatePodSandboxResourcesRequest> = {}): UpdatePodSandboxResourcesRequest {
     const message = createBaseUpdatePodSandboxResourcesRequest();
     message.podSandboxId = object.podSandboxId ?? "";
     message.resources = (object.resources !== undefined && object.resources !== null)
-      ? LinuxContainerResources.fromPartial(object.resources)
+      ? LinuxContainerResources.create(object.resources)
       : undefined;
     return message;
   },
@@ -10874,10 +10471,7 @@ export const UpdatePodSandboxResourcesResponse: MessageFns<UpdatePodSandboxResou
     }
   },
 
-  create(base?: DeepPartial<UpdatePodSandboxResourcesResponse>): UpdatePodSandboxResourcesResponse {
-    return UpdatePodSandboxResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<UpdatePodSandboxResourcesResponse>): UpdatePodSandboxResourcesResponse {
+  create(_: DeepPartial<UpdatePodSandboxResourcesResponse> = {}): UpdatePodSandboxResourcesResponse {
     const message = createBaseUpdatePodSandboxResourcesResponse();
     return message;
   },
@@ -10923,13 +10517,10 @@ export const UpdateRuntimeConfigRequest: MessageFns<UpdateRuntimeConfigRequest> 
     }
   },
 
-  create(base?: DeepPartial<UpdateRuntimeConfigRequest>): UpdateRuntimeConfigRequest {
-    return UpdateRuntimeConfigRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UpdateRuntimeConfigRequest>): UpdateRuntimeConfigRequest {
+  create(object: DeepPartial<UpdateRuntimeConfigRequest> = {}): UpdateRuntimeConfigRequest {
     const message = createBaseUpdateRuntimeConfigRequest();
     message.runtimeConfig = (object.runtimeConfig !== undefined && object.runtimeConfig !== null)
-      ? RuntimeConfig.fromPartial(object.runtimeConfig)
+      ? RuntimeConfig.create(object.runtimeConfig)
       : undefined;
     return message;
   },
@@ -10964,10 +10555,7 @@ export const UpdateRuntimeConfigResponse: MessageFns<UpdateRuntimeConfigResponse
     }
   },
 
-  create(base?: DeepPartial<UpdateRuntimeConfigResponse>): UpdateRuntimeConfigResponse {
-    return UpdateRuntimeConfigResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<UpdateRuntimeConfigResponse>): UpdateRuntimeConfigResponse {
+  create(_: DeepPartial<UpdateRuntimeConfigResponse> = {}): UpdateRuntimeConfigResponse {
     const message = createBaseUpdateRuntimeConfigResponse();
     return message;
   },
@@ -11035,14 +10623,11 @@ export const UserNamespace: MessageFns<UserNamespace> = {
     }
   },
 
-  create(base?: DeepPartial<UserNamespace>): UserNamespace {
-    return UserNamespace.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UserNamespace>): UserNamespace {
+  create(object: DeepPartial<UserNamespace> = {}): UserNamespace {
     const message = createBaseUserNamespace();
     message.mode = object.mode ?? 0;
-    message.uids = object.uids?.map((e) => IDMapping.fromPartial(e)) || [];
-    message.gids = object.gids?.map((e) => IDMapping.fromPartial(e)) || [];
+    message.uids = object.uids?.map((e) => IDMapping.create(e)) || [];
+    message.gids = object.gids?.map((e) => IDMapping.create(e)) || [];
     return message;
   },
 };
@@ -11087,10 +10672,7 @@ export const VersionRequest: MessageFns<VersionRequest> = {
     }
   },
 
-  create(base?: DeepPartial<VersionRequest>): VersionRequest {
-    return VersionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VersionRequest>): VersionRequest {
+  create(object: DeepPartial<VersionRequest> = {}): VersionRequest {
     const message = createBaseVersionRequest();
     message.version = object.version ?? "";
     return message;
@@ -11170,10 +10752,7 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     }
   },
 
-  create(base?: DeepPartial<VersionResponse>): VersionResponse {
-    return VersionResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VersionResponse>): VersionResponse {
+  create(object: DeepPartial<VersionResponse> = {}): VersionResponse {
     const message = createBaseVersionResponse();
     message.version = object.version ?? "";
     message.runtimeName = object.runtimeName ?? "";
@@ -11234,16 +10813,13 @@ export const WindowsContainerConfig: MessageFns<WindowsContainerConfig> = {
     }
   },
 
-  create(base?: DeepPartial<WindowsContainerConfig>): WindowsContainerConfig {
-    return WindowsContainerConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WindowsContainerConfig>): WindowsContainerConfig {
+  create(object: DeepPartial<WindowsContainerConfig> = {}): WindowsContainerConfig {
     const message = createBaseWindowsContainerConfig();
     message.resources = (object.resources !== undefined && object.resources !== null)
-      ? WindowsContainerResources.fromPartial(object.resources)
+      ? WindowsContainerResources.create(object.resources)
       : undefined;
     message.securityContext = (object.securityContext !== undefined && object.securityContext !== null)
-      ? WindowsContainerSecurityContext.fromPartial(object.securityContext)
+      ? WindowsContainerSecurityContext.create(object.securityContext)
       : undefined;
     return message;
   },
@@ -11322,10 +10898,7 @@ export const WindowsContainerResources: MessageFns<WindowsContainerResources> = 
     }
   },
 
-  create(base?: DeepPartial<WindowsContainerResources>): WindowsContainerResources {
-    return WindowsContainerResources.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WindowsContainerResources>): WindowsContainerResources {
+  create(object: DeepPartial<WindowsContainerResources> = {}): WindowsContainerResources {
     const message = createBaseWindowsContainerResources();
     message.cpuShares = object.cpuShares ?? 0;
     message.cpuCount = object.cpuCount ?? 0;
@@ -11386,10 +10959,7 @@ export const WindowsContainerSecurityContext: MessageFns<WindowsContainerSecurit
     }
   },
 
-  create(base?: DeepPartial<WindowsContainerSecurityContext>): WindowsContainerSecurityContext {
-    return WindowsContainerSecurityContext.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WindowsContainerSecurityContext>): WindowsContainerSecurityContext {
+  create(object: DeepPartial<WindowsContainerSecurityContext> = {}): WindowsContainerSecurityContext {
     const message = createBaseWindowsContainerSecurityContext();
     message.runAsUsername = object.runAsUsername ?? "";
     message.credentialSpec = object.credentialSpec ?? "";
@@ -11751,5 +11321,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

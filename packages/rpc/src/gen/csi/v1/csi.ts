@@ -317,10 +317,7 @@ export const NodeStageVolumeRequest: MessageFns<NodeStageVolumeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeStageVolumeRequest>): NodeStageVolumeRequest {
-    return NodeStageVolumeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeStageVolumeRequest>): NodeStageVolumeRequest {
+  create(object: DeepPartial<NodeStageVolumeRequest> = {}): NodeStageVolumeRequest {
     const message = createBaseNodeStageVolumeRequest();
     message.volumeId = object.volumeId ?? "";
     message.publishContext = (globalThis.Object.entries(object.publishContext ?? {}) as [string, string][]).reduce(
@@ -334,7 +331,7 @@ export const NodeStageVolumeRequest: MessageFns<NodeStageVolumeRequest> = {
     );
     message.stagingTargetPath = object.stagingTargetPath ?? "";
     message.volumeCapability = (object.volumeCapability !== undefined && object.volumeCapability !== null)
-      ? VolumeCapability.fromPartial(object.volumeCapability)
+      ? VolumeCapability.create(object.volumeCapability)
       : undefined;
     message.secrets = (globalThis.Object.entries(object.secrets ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -409,12 +406,7 @@ export const NodeStageVolumeRequest_PublishContextEntry: MessageFns<NodeStageVol
     }
   },
 
-  create(base?: DeepPartial<NodeStageVolumeRequest_PublishContextEntry>): NodeStageVolumeRequest_PublishContextEntry {
-    return NodeStageVolumeRequest_PublishContextEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<NodeStageVolumeRequest_PublishContextEntry>,
-  ): NodeStageVolumeRequest_PublishContextEntry {
+  create(object: DeepPartial<NodeStageVolumeRequest_PublishContextEntry> = {}): NodeStageVolumeRequest_PublishContextEntry {
     const message = createBaseNodeStageVolumeRequest_PublishContextEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -473,10 +465,7 @@ export const NodeStageVolumeRequest_SecretsEntry: MessageFns<NodeStageVolumeRequ
     }
   },
 
-  create(base?: DeepPartial<NodeStageVolumeRequest_SecretsEntry>): NodeStageVolumeRequest_SecretsEntry {
-    return NodeStageVolumeRequest_SecretsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeStageVolumeRequest_SecretsEntry>): NodeStageVolumeRequest_SecretsEntry {
+  create(object: DeepPartial<NodeStageVolumeRequest_SecretsEntry> = {}): NodeStageVolumeRequest_SecretsEntry {
     const message = createBaseNodeStageVolumeRequest_SecretsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -535,12 +524,7 @@ export const NodeStageVolumeRequest_VolumeContextEntry: MessageFns<NodeStageVolu
     }
   },
 
-  create(base?: DeepPartial<NodeStageVolumeRequest_VolumeContextEntry>): NodeStageVolumeRequest_VolumeContextEntry {
-    return NodeStageVolumeRequest_VolumeContextEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<NodeStageVolumeRequest_VolumeContextEntry>,
-  ): NodeStageVolumeRequest_VolumeContextEntry {
+  create(object: DeepPartial<NodeStageVolumeRequest_VolumeContextEntry> = {}): NodeStageVolumeRequest_VolumeContextEntry {
     const message = createBaseNodeStageVolumeRequest_VolumeContextEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -577,10 +561,7 @@ export const NodeStageVolumeResponse: MessageFns<NodeStageVolumeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeStageVolumeResponse>): NodeStageVolumeResponse {
-    return NodeStageVolumeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeStageVolumeResponse>): NodeStageVolumeResponse {
+  create(_: DeepPartial<NodeStageVolumeResponse> = {}): NodeStageVolumeResponse {
     const message = createBaseNodeStageVolumeResponse();
     return message;
   },
@@ -637,10 +618,7 @@ export const NodeUnstageVolumeRequest: MessageFns<NodeUnstageVolumeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeUnstageVolumeRequest>): NodeUnstageVolumeRequest {
-    return NodeUnstageVolumeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeUnstageVolumeRequest>): NodeUnstageVolumeRequest {
+  create(object: DeepPartial<NodeUnstageVolumeRequest> = {}): NodeUnstageVolumeRequest {
     const message = createBaseNodeUnstageVolumeRequest();
     message.volumeId = object.volumeId ?? "";
     message.stagingTargetPath = object.stagingTargetPath ?? "";
@@ -677,10 +655,7 @@ export const NodeUnstageVolumeResponse: MessageFns<NodeUnstageVolumeResponse> = 
     }
   },
 
-  create(base?: DeepPartial<NodeUnstageVolumeResponse>): NodeUnstageVolumeResponse {
-    return NodeUnstageVolumeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeUnstageVolumeResponse>): NodeUnstageVolumeResponse {
+  create(_: DeepPartial<NodeUnstageVolumeResponse> = {}): NodeUnstageVolumeResponse {
     const message = createBaseNodeUnstageVolumeResponse();
     return message;
   },
@@ -821,10 +796,7 @@ export const NodePublishVolumeRequest: MessageFns<NodePublishVolumeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodePublishVolumeRequest>): NodePublishVolumeRequest {
-    return NodePublishVolumeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePublishVolumeRequest>): NodePublishVolumeRequest {
+  create(object: DeepPartial<NodePublishVolumeRequest> = {}): NodePublishVolumeRequest {
     const message = createBaseNodePublishVolumeRequest();
     message.volumeId = object.volumeId ?? "";
     message.publishContext = (globalThis.Object.entries(object.publishContext ?? {}) as [string, string][]).reduce(
@@ -839,7 +811,7 @@ export const NodePublishVolumeRequest: MessageFns<NodePublishVolumeRequest> = {
     message.stagingTargetPath = object.stagingTargetPath ?? "";
     message.targetPath = object.targetPath ?? "";
     message.volumeCapability = (object.volumeCapability !== undefined && object.volumeCapability !== null)
-      ? VolumeCapability.fromPartial(object.volumeCapability)
+      ? VolumeCapability.create(object.volumeCapability)
       : undefined;
     message.readonly = object.readonly ?? false;
     message.secrets = (globalThis.Object.entries(object.secrets ?? {}) as [string, string][]).reduce(
@@ -918,14 +890,7 @@ export const NodePublishVolumeRequest_PublishContextEntry: MessageFns<NodePublis
     }
   },
 
-  create(
-    base?: DeepPartial<NodePublishVolumeRequest_PublishContextEntry>,
-  ): NodePublishVolumeRequest_PublishContextEntry {
-    return NodePublishVolumeRequest_PublishContextEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<NodePublishVolumeRequest_PublishContextEntry>,
-  ): NodePublishVolumeRequest_PublishContextEntry {
+  create(object: DeepPartial<NodePublishVolumeRequest_PublishContextEntry> = {}): NodePublishVolumeRequest_PublishContextEntry {
     const message = createBaseNodePublishVolumeRequest_PublishContextEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -984,10 +949,7 @@ export const NodePublishVolumeRequest_SecretsEntry: MessageFns<NodePublishVolume
     }
   },
 
-  create(base?: DeepPartial<NodePublishVolumeRequest_SecretsEntry>): NodePublishVolumeRequest_SecretsEntry {
-    return NodePublishVolumeRequest_SecretsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePublishVolumeRequest_SecretsEntry>): NodePublishVolumeRequest_SecretsEntry {
+  create(object: DeepPartial<NodePublishVolumeRequest_SecretsEntry> = {}): NodePublishVolumeRequest_SecretsEntry {
     const message = createBaseNodePublishVolumeRequest_SecretsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1049,12 +1011,7 @@ export const NodePublishVolumeRequest_VolumeContextEntry: MessageFns<NodePublish
     }
   },
 
-  create(base?: DeepPartial<NodePublishVolumeRequest_VolumeContextEntry>): NodePublishVolumeRequest_VolumeContextEntry {
-    return NodePublishVolumeRequest_VolumeContextEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<NodePublishVolumeRequest_VolumeContextEntry>,
-  ): NodePublishVolumeRequest_VolumeContextEntry {
+  create(object: DeepPartial<NodePublishVolumeRequest_VolumeContextEntry> = {}): NodePublishVolumeRequest_VolumeContextEntry {
     const message = createBaseNodePublishVolumeRequest_VolumeContextEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1091,10 +1048,7 @@ export const NodePublishVolumeResponse: MessageFns<NodePublishVolumeResponse> = 
     }
   },
 
-  create(base?: DeepPartial<NodePublishVolumeResponse>): NodePublishVolumeResponse {
-    return NodePublishVolumeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodePublishVolumeResponse>): NodePublishVolumeResponse {
+  create(_: DeepPartial<NodePublishVolumeResponse> = {}): NodePublishVolumeResponse {
     const message = createBaseNodePublishVolumeResponse();
     return message;
   },
@@ -1151,10 +1105,7 @@ export const NodeUnpublishVolumeRequest: MessageFns<NodeUnpublishVolumeRequest> 
     }
   },
 
-  create(base?: DeepPartial<NodeUnpublishVolumeRequest>): NodeUnpublishVolumeRequest {
-    return NodeUnpublishVolumeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeUnpublishVolumeRequest>): NodeUnpublishVolumeRequest {
+  create(object: DeepPartial<NodeUnpublishVolumeRequest> = {}): NodeUnpublishVolumeRequest {
     const message = createBaseNodeUnpublishVolumeRequest();
     message.volumeId = object.volumeId ?? "";
     message.targetPath = object.targetPath ?? "";
@@ -1191,10 +1142,7 @@ export const NodeUnpublishVolumeResponse: MessageFns<NodeUnpublishVolumeResponse
     }
   },
 
-  create(base?: DeepPartial<NodeUnpublishVolumeResponse>): NodeUnpublishVolumeResponse {
-    return NodeUnpublishVolumeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeUnpublishVolumeResponse>): NodeUnpublishVolumeResponse {
+  create(_: DeepPartial<NodeUnpublishVolumeResponse> = {}): NodeUnpublishVolumeResponse {
     const message = createBaseNodeUnpublishVolumeResponse();
     return message;
   },
@@ -1305,19 +1253,16 @@ export const NodeExpandVolumeRequest: MessageFns<NodeExpandVolumeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeExpandVolumeRequest>): NodeExpandVolumeRequest {
-    return NodeExpandVolumeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeExpandVolumeRequest>): NodeExpandVolumeRequest {
+  create(object: DeepPartial<NodeExpandVolumeRequest> = {}): NodeExpandVolumeRequest {
     const message = createBaseNodeExpandVolumeRequest();
     message.volumeId = object.volumeId ?? "";
     message.volumePath = object.volumePath ?? "";
     message.capacityRange = (object.capacityRange !== undefined && object.capacityRange !== null)
-      ? CapacityRange.fromPartial(object.capacityRange)
+      ? CapacityRange.create(object.capacityRange)
       : undefined;
     message.stagingTargetPath = object.stagingTargetPath ?? "";
     message.volumeCapability = (object.volumeCapability !== undefined && object.volumeCapability !== null)
-      ? VolumeCapability.fromPartial(object.volumeCapability)
+      ? VolumeCapability.create(object.volumeCapability)
       : undefined;
     message.secrets = (globalThis.Object.entries(object.secrets ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -1383,10 +1328,7 @@ export const NodeExpandVolumeRequest_SecretsEntry: MessageFns<NodeExpandVolumeRe
     }
   },
 
-  create(base?: DeepPartial<NodeExpandVolumeRequest_SecretsEntry>): NodeExpandVolumeRequest_SecretsEntry {
-    return NodeExpandVolumeRequest_SecretsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeExpandVolumeRequest_SecretsEntry>): NodeExpandVolumeRequest_SecretsEntry {
+  create(object: DeepPartial<NodeExpandVolumeRequest_SecretsEntry> = {}): NodeExpandVolumeRequest_SecretsEntry {
     const message = createBaseNodeExpandVolumeRequest_SecretsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1434,10 +1376,7 @@ export const NodeExpandVolumeResponse: MessageFns<NodeExpandVolumeResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeExpandVolumeResponse>): NodeExpandVolumeResponse {
-    return NodeExpandVolumeResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeExpandVolumeResponse>): NodeExpandVolumeResponse {
+  create(object: DeepPartial<NodeExpandVolumeResponse> = {}): NodeExpandVolumeResponse {
     const message = createBaseNodeExpandVolumeResponse();
     message.capacityBytes = object.capacityBytes ?? 0;
     return message;
@@ -1495,10 +1434,7 @@ export const CapacityRange: MessageFns<CapacityRange> = {
     }
   },
 
-  create(base?: DeepPartial<CapacityRange>): CapacityRange {
-    return CapacityRange.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CapacityRange>): CapacityRange {
+  create(object: DeepPartial<CapacityRange> = {}): CapacityRange {
     const message = createBaseCapacityRange();
     message.requiredBytes = object.requiredBytes ?? 0;
     message.limitBytes = object.limitBytes ?? 0;
@@ -1535,10 +1471,7 @@ export const NodeGetCapabilitiesRequest: MessageFns<NodeGetCapabilitiesRequest> 
     }
   },
 
-  create(base?: DeepPartial<NodeGetCapabilitiesRequest>): NodeGetCapabilitiesRequest {
-    return NodeGetCapabilitiesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGetCapabilitiesRequest>): NodeGetCapabilitiesRequest {
+  create(_: DeepPartial<NodeGetCapabilitiesRequest> = {}): NodeGetCapabilitiesRequest {
     const message = createBaseNodeGetCapabilitiesRequest();
     return message;
   },
@@ -1584,12 +1517,9 @@ export const NodeGetCapabilitiesResponse: MessageFns<NodeGetCapabilitiesResponse
     }
   },
 
-  create(base?: DeepPartial<NodeGetCapabilitiesResponse>): NodeGetCapabilitiesResponse {
-    return NodeGetCapabilitiesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGetCapabilitiesResponse>): NodeGetCapabilitiesResponse {
+  create(object: DeepPartial<NodeGetCapabilitiesResponse> = {}): NodeGetCapabilitiesResponse {
     const message = createBaseNodeGetCapabilitiesResponse();
-    message.capabilities = object.capabilities?.map((e) => NodeServiceCapability.fromPartial(e)) || [];
+    message.capabilities = object.capabilities?.map((e) => NodeServiceCapability.create(e)) || [];
     return message;
   },
 };
@@ -1636,15 +1566,12 @@ export const NodeServiceCapability: MessageFns<NodeServiceCapability> = {
     }
   },
 
-  create(base?: DeepPartial<NodeServiceCapability>): NodeServiceCapability {
-    return NodeServiceCapability.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServiceCapability>): NodeServiceCapability {
+  create(object: DeepPartial<NodeServiceCapability> = {}): NodeServiceCapability {
     const message = createBaseNodeServiceCapability();
     switch (object.type?.$case) {
       case "rpc": {
         if (object.type?.value !== undefined && object.type?.value !== null) {
-          message.type = { $case: "rpc", value: NodeServiceCapability_RPC.fromPartial(object.type.value) };
+          message.type = { $case: "rpc", value: NodeServiceCapability_RPC.create(object.type.value) };
         }
         break;
       }
@@ -1693,10 +1620,7 @@ export const NodeServiceCapability_RPC: MessageFns<NodeServiceCapability_RPC> = 
     }
   },
 
-  create(base?: DeepPartial<NodeServiceCapability_RPC>): NodeServiceCapability_RPC {
-    return NodeServiceCapability_RPC.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServiceCapability_RPC>): NodeServiceCapability_RPC {
+  create(object: DeepPartial<NodeServiceCapability_RPC> = {}): NodeServiceCapability_RPC {
     const message = createBaseNodeServiceCapability_RPC();
     message.type = object.type ?? 0;
     return message;
@@ -1732,10 +1656,7 @@ export const NodeGetInfoRequest: MessageFns<NodeGetInfoRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGetInfoRequest>): NodeGetInfoRequest {
-    return NodeGetInfoRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeGetInfoRequest>): NodeGetInfoRequest {
+  create(_: DeepPartial<NodeGetInfoRequest> = {}): NodeGetInfoRequest {
     const message = createBaseNodeGetInfoRequest();
     return message;
   },
@@ -1803,15 +1724,12 @@ export const NodeGetInfoResponse: MessageFns<NodeGetInfoResponse> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGetInfoResponse>): NodeGetInfoResponse {
-    return NodeGetInfoResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGetInfoResponse>): NodeGetInfoResponse {
+  create(object: DeepPartial<NodeGetInfoResponse> = {}): NodeGetInfoResponse {
     const message = createBaseNodeGetInfoResponse();
     message.nodeId = object.nodeId ?? "";
     message.maxVolumesPerNode = object.maxVolumesPerNode ?? 0;
     message.accessibleTopology = (object.accessibleTopology !== undefined && object.accessibleTopology !== null)
-      ? Topology.fromPartial(object.accessibleTopology)
+      ? Topology.create(object.accessibleTopology)
       : undefined;
     return message;
   },
@@ -1860,10 +1778,7 @@ export const Topology: MessageFns<Topology> = {
     }
   },
 
-  create(base?: DeepPartial<Topology>): Topology {
-    return Topology.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Topology>): Topology {
+  create(object: DeepPartial<Topology> = {}): Topology {
     const message = createBaseTopology();
     message.segments = (globalThis.Object.entries(object.segments ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -1929,10 +1844,7 @@ export const Topology_SegmentsEntry: MessageFns<Topology_SegmentsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<Topology_SegmentsEntry>): Topology_SegmentsEntry {
-    return Topology_SegmentsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Topology_SegmentsEntry>): Topology_SegmentsEntry {
+  create(object: DeepPartial<Topology_SegmentsEntry> = {}): Topology_SegmentsEntry {
     const message = createBaseTopology_SegmentsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2010,17 +1922,14 @@ export const VolumeCapability: MessageFns<VolumeCapability> = {
     }
   },
 
-  create(base?: DeepPartial<VolumeCapability>): VolumeCapability {
-    return VolumeCapability.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VolumeCapability>): VolumeCapability {
+  create(object: DeepPartial<VolumeCapability> = {}): VolumeCapability {
     const message = createBaseVolumeCapability();
     switch (object.accessType?.$case) {
       case "block": {
         if (object.accessType?.value !== undefined && object.accessType?.value !== null) {
           message.accessType = {
             $case: "block",
-            value: VolumeCapability_BlockVolume.fromPartial(object.accessType.value),
+            value: VolumeCapability_BlockVolume.create(object.accessType.value),
           };
         }
         break;
@@ -2029,14 +1938,14 @@ export const VolumeCapability: MessageFns<VolumeCapability> = {
         if (object.accessType?.value !== undefined && object.accessType?.value !== null) {
           message.accessType = {
             $case: "mount",
-            value: VolumeCapability_MountVolume.fromPartial(object.accessType.value),
+            value: VolumeCapability_MountVolume.create(object.accessType.value),
           };
         }
         break;
       }
     }
     message.accessMode = (object.accessMode !== undefined && object.accessMode !== null)
-      ? VolumeCapability_AccessMode.fromPartial(object.accessMode)
+      ? VolumeCapability_AccessMode.create(object.accessMode)
       : undefined;
     return message;
   },
@@ -2071,10 +1980,7 @@ export const VolumeCapability_BlockVolume: MessageFns<VolumeCapability_BlockVolu
     }
   },
 
-  create(base?: DeepPartial<VolumeCapability_BlockVolume>): VolumeCapability_BlockVolume {
-    return VolumeCapability_BlockVolume.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<VolumeCapability_BlockVolume>): VolumeCapability_BlockVolume {
+  create(_: DeepPartial<VolumeCapability_BlockVolume> = {}): VolumeCapability_BlockVolume {
     const message = createBaseVolumeCapability_BlockVolume();
     return message;
   },
@@ -2142,10 +2048,7 @@ export const VolumeCapability_MountVolume: MessageFns<VolumeCapability_MountVolu
     }
   },
 
-  create(base?: DeepPartial<VolumeCapability_MountVolume>): VolumeCapability_MountVolume {
-    return VolumeCapability_MountVolume.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VolumeCapability_MountVolume>): VolumeCapability_MountVolume {
+  create(object: DeepPartial<VolumeCapability_MountVolume> = {}): VolumeCapability_MountVolume {
     const message = createBaseVolumeCapability_MountVolume();
     message.fsType = object.fsType ?? "";
     message.mountFlags = object.mountFlags?.map((e) => e) || [];
@@ -2194,10 +2097,7 @@ export const VolumeCapability_AccessMode: MessageFns<VolumeCapability_AccessMode
     }
   },
 
-  create(base?: DeepPartial<VolumeCapability_AccessMode>): VolumeCapability_AccessMode {
-    return VolumeCapability_AccessMode.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VolumeCapability_AccessMode>): VolumeCapability_AccessMode {
+  create(object: DeepPartial<VolumeCapability_AccessMode> = {}): VolumeCapability_AccessMode {
     const message = createBaseVolumeCapability_AccessMode();
     message.mode = object.mode ?? 0;
     return message;
@@ -2306,5 +2206,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -137,10 +137,7 @@ export const Empty: MessageFns<Empty> = {
     }
   },
 
-  create(base?: DeepPartial<Empty>): Empty {
-    return Empty.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<Empty>): Empty {
+  create(_: DeepPartial<Empty> = {}): Empty {
     const message = createBaseEmpty();
     return message;
   },
@@ -197,10 +194,7 @@ export const DevicePluginOptions: MessageFns<DevicePluginOptions> = {
     }
   },
 
-  create(base?: DeepPartial<DevicePluginOptions>): DevicePluginOptions {
-    return DevicePluginOptions.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DevicePluginOptions>): DevicePluginOptions {
+  create(object: DeepPartial<DevicePluginOptions> = {}): DevicePluginOptions {
     const message = createBaseDevicePluginOptions();
     message.preStartRequired = object.preStartRequired ?? false;
     message.getPreferredAllocationAvailable = object.getPreferredAllocationAvailable ?? false;
@@ -281,16 +275,13 @@ export const RegisterRequest: MessageFns<RegisterRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RegisterRequest>): RegisterRequest {
-    return RegisterRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RegisterRequest>): RegisterRequest {
+  create(object: DeepPartial<RegisterRequest> = {}): RegisterRequest {
     const message = createBaseRegisterRequest();
     message.version = object.version ?? "";
     message.endpoint = object.endpoint ?? "";
     message.resourceName = object.resourceName ?? "";
     message.options = (object.options !== undefined && object.options !== null)
-      ? DevicePluginOptions.fromPartial(object.options)
+      ? DevicePluginOptions.create(object.options)
       : undefined;
     return message;
   },
@@ -336,12 +327,9 @@ export const ListAndWatchResponse: MessageFns<ListAndWatchResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ListAndWatchResponse>): ListAndWatchResponse {
-    return ListAndWatchResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListAndWatchResponse>): ListAndWatchResponse {
+  create(object: DeepPartial<ListAndWatchResponse> = {}): ListAndWatchResponse {
     const message = createBaseListAndWatchResponse();
-    message.devices = object.devices?.map((e) => Device.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => Device.create(e)) || [];
     return message;
   },
 };
@@ -408,15 +396,12 @@ export const Device: MessageFns<Device> = {
     }
   },
 
-  create(base?: DeepPartial<Device>): Device {
-    return Device.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Device>): Device {
+  create(object: DeepPartial<Device> = {}): Device {
     const message = createBaseDevice();
     message.ID = object.ID ?? "";
     message.health = object.health ?? "";
     message.topology = (object.topology !== undefined && object.topology !== null)
-      ? TopologyInfo.fromPartial(object.topology)
+      ? TopologyInfo.create(object.topology)
       : undefined;
     return message;
   },
@@ -462,12 +447,9 @@ export const TopologyInfo: MessageFns<TopologyInfo> = {
     }
   },
 
-  create(base?: DeepPartial<TopologyInfo>): TopologyInfo {
-    return TopologyInfo.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TopologyInfo>): TopologyInfo {
+  create(object: DeepPartial<TopologyInfo> = {}): TopologyInfo {
     const message = createBaseTopologyInfo();
-    message.nodes = object.nodes?.map((e) => NUMANode.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => NUMANode.create(e)) || [];
     return message;
   },
 };
@@ -512,10 +494,7 @@ export const NUMANode: MessageFns<NUMANode> = {
     }
   },
 
-  create(base?: DeepPartial<NUMANode>): NUMANode {
-    return NUMANode.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NUMANode>): NUMANode {
+  create(object: DeepPartial<NUMANode> = {}): NUMANode {
     const message = createBaseNUMANode();
     message.ID = object.ID ?? 0;
     return message;
@@ -562,13 +541,10 @@ export const PreferredAllocationRequest: MessageFns<PreferredAllocationRequest> 
     }
   },
 
-  create(base?: DeepPartial<PreferredAllocationRequest>): PreferredAllocationRequest {
-    return PreferredAllocationRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PreferredAllocationRequest>): PreferredAllocationRequest {
+  create(object: DeepPartial<PreferredAllocationRequest> = {}): PreferredAllocationRequest {
     const message = createBasePreferredAllocationRequest();
     message.containerRequests =
-      object.containerRequests?.map((e) => ContainerPreferredAllocationRequest.fromPartial(e)) || [];
+      object.containerRequests?.map((e) => ContainerPreferredAllocationRequest.create(e)) || [];
     return message;
   },
 };
@@ -635,10 +611,7 @@ export const ContainerPreferredAllocationRequest: MessageFns<ContainerPreferredA
     }
   },
 
-  create(base?: DeepPartial<ContainerPreferredAllocationRequest>): ContainerPreferredAllocationRequest {
-    return ContainerPreferredAllocationRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerPreferredAllocationRequest>): ContainerPreferredAllocationRequest {
+  create(object: DeepPartial<ContainerPreferredAllocationRequest> = {}): ContainerPreferredAllocationRequest {
     const message = createBaseContainerPreferredAllocationRequest();
     message.availableDeviceIDs = object.availableDeviceIDs?.map((e) => e) || [];
     message.mustIncludeDeviceIDs = object.mustIncludeDeviceIDs?.map((e) => e) || [];
@@ -687,13 +660,10 @@ export const PreferredAllocationResponse: MessageFns<PreferredAllocationResponse
     }
   },
 
-  create(base?: DeepPartial<PreferredAllocationResponse>): PreferredAllocationResponse {
-    return PreferredAllocationResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PreferredAllocationResponse>): PreferredAllocationResponse {
+  create(object: DeepPartial<PreferredAllocationResponse> = {}): PreferredAllocationResponse {
     const message = createBasePreferredAllocationResponse();
     message.containerResponses =
-      object.containerResponses?.map((e) => ContainerPreferredAllocationResponse.fromPartial(e)) || [];
+      object.containerResponses?.map((e) => ContainerPreferredAllocationResponse.create(e)) || [];
     return message;
   },
 };
@@ -738,10 +708,7 @@ export const ContainerPreferredAllocationResponse: MessageFns<ContainerPreferred
     }
   },
 
-  create(base?: DeepPartial<ContainerPreferredAllocationResponse>): ContainerPreferredAllocationResponse {
-    return ContainerPreferredAllocationResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerPreferredAllocationResponse>): ContainerPreferredAllocationResponse {
+  create(object: DeepPartial<ContainerPreferredAllocationResponse> = {}): ContainerPreferredAllocationResponse {
     const message = createBaseContainerPreferredAllocationResponse();
     message.deviceIDs = object.deviceIDs?.map((e) => e) || [];
     return message;
@@ -788,12 +755,9 @@ export const AllocateRequest: MessageFns<AllocateRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AllocateRequest>): AllocateRequest {
-    return AllocateRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AllocateRequest>): AllocateRequest {
+  create(object: DeepPartial<AllocateRequest> = {}): AllocateRequest {
     const message = createBaseAllocateRequest();
-    message.containerRequests = object.containerRequests?.map((e) => ContainerAllocateRequest.fromPartial(e)) || [];
+    message.containerRequests = object.containerRequests?.map((e) => ContainerAllocateRequest.create(e)) || [];
     return message;
   },
 };
@@ -838,10 +802,7 @@ export const ContainerAllocateRequest: MessageFns<ContainerAllocateRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerAllocateRequest>): ContainerAllocateRequest {
-    return ContainerAllocateRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAllocateRequest>): ContainerAllocateRequest {
+  create(object: DeepPartial<ContainerAllocateRequest> = {}): ContainerAllocateRequest {
     const message = createBaseContainerAllocateRequest();
     message.devicesIDs = object.devicesIDs?.map((e) => e) || [];
     return message;
@@ -888,12 +849,9 @@ export const AllocateResponse: MessageFns<AllocateResponse> = {
     }
   },
 
-  create(base?: DeepPartial<AllocateResponse>): AllocateResponse {
-    return AllocateResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AllocateResponse>): AllocateResponse {
+  create(object: DeepPartial<AllocateResponse> = {}): AllocateResponse {
     const message = createBaseAllocateResponse();
-    message.containerResponses = object.containerResponses?.map((e) => ContainerAllocateResponse.fromPartial(e)) || [];
+    message.containerResponses = object.containerResponses?.map((e) => ContainerAllocateResponse.create(e)) || [];
     return message;
   },
 };
@@ -977,10 +935,7 @@ export const ContainerAllocateResponse: MessageFns<ContainerAllocateResponse> = 
     }
   },
 
-  create(base?: DeepPartial<ContainerAllocateResponse>): ContainerAllocateResponse {
-    return ContainerAllocateResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAllocateResponse>): ContainerAllocateResponse {
+  create(object: DeepPartial<ContainerAllocateResponse> = {}): ContainerAllocateResponse {
     const message = createBaseContainerAllocateResponse();
     message.envs = (globalThis.Object.entries(object.envs ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -991,8 +946,8 @@ export const ContainerAllocateResponse: MessageFns<ContainerAllocateResponse> = 
       },
       {},
     );
-    message.mounts = object.mounts?.map((e) => Mount.fromPartial(e)) || [];
-    message.devices = object.devices?.map((e) => DeviceSpec.fromPartial(e)) || [];
+    message.mounts = object.mounts?.map((e) => Mount.create(e)) || [];
+    message.devices = object.devices?.map((e) => DeviceSpec.create(e)) || [];
     message.annotations = (globalThis.Object.entries(object.annotations ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -1057,10 +1012,7 @@ export const ContainerAllocateResponse_EnvsEntry: MessageFns<ContainerAllocateRe
     }
   },
 
-  create(base?: DeepPartial<ContainerAllocateResponse_EnvsEntry>): ContainerAllocateResponse_EnvsEntry {
-    return ContainerAllocateResponse_EnvsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerAllocateResponse_EnvsEntry>): ContainerAllocateResponse_EnvsEntry {
+  create(object: DeepPartial<ContainerAllocateResponse_EnvsEntry> = {}): ContainerAllocateResponse_EnvsEntry {
     const message = createBaseContainerAllocateResponse_EnvsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1119,12 +1071,7 @@ export const ContainerAllocateResponse_AnnotationsEntry: MessageFns<ContainerAll
     }
   },
 
-  create(base?: DeepPartial<ContainerAllocateResponse_AnnotationsEntry>): ContainerAllocateResponse_AnnotationsEntry {
-    return ContainerAllocateResponse_AnnotationsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<ContainerAllocateResponse_AnnotationsEntry>,
-  ): ContainerAllocateResponse_AnnotationsEntry {
+  create(object: DeepPartial<ContainerAllocateResponse_AnnotationsEntry> = {}): ContainerAllocateResponse_AnnotationsEntry {
     const message = createBaseContainerAllocateResponse_AnnotationsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1194,10 +1141,7 @@ export const Mount: MessageFns<Mount> = {
     }
   },
 
-  create(base?: DeepPartial<Mount>): Mount {
-    return Mount.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Mount>): Mount {
+  create(object: DeepPartial<Mount> = {}): Mount {
     const message = createBaseMount();
     message.containerPath = object.containerPath ?? "";
     message.hostPath = object.hostPath ?? "";
@@ -1268,10 +1212,7 @@ export const DeviceSpec: MessageFns<DeviceSpec> = {
     }
   },
 
-  create(base?: DeepPartial<DeviceSpec>): DeviceSpec {
-    return DeviceSpec.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeviceSpec>): DeviceSpec {
+  create(object: DeepPartial<DeviceSpec> = {}): DeviceSpec {
     const message = createBaseDeviceSpec();
     message.containerPath = object.containerPath ?? "";
     message.hostPath = object.hostPath ?? "";
@@ -1320,10 +1261,7 @@ export const PreStartContainerRequest: MessageFns<PreStartContainerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PreStartContainerRequest>): PreStartContainerRequest {
-    return PreStartContainerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PreStartContainerRequest>): PreStartContainerRequest {
+  create(object: DeepPartial<PreStartContainerRequest> = {}): PreStartContainerRequest {
     const message = createBasePreStartContainerRequest();
     message.devicesIDs = object.devicesIDs?.map((e) => e) || [];
     return message;
@@ -1359,10 +1297,7 @@ export const PreStartContainerResponse: MessageFns<PreStartContainerResponse> = 
     }
   },
 
-  create(base?: DeepPartial<PreStartContainerResponse>): PreStartContainerResponse {
-    return PreStartContainerResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<PreStartContainerResponse>): PreStartContainerResponse {
+  create(_: DeepPartial<PreStartContainerResponse> = {}): PreStartContainerResponse {
     const message = createBasePreStartContainerResponse();
     return message;
   },
@@ -1460,5 +1395,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

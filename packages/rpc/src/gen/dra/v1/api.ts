@@ -119,10 +119,7 @@ export const Claim: MessageFns<Claim> = {
     }
   },
 
-  create(base?: DeepPartial<Claim>): Claim {
-    return Claim.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Claim>): Claim {
+  create(object: DeepPartial<Claim> = {}): Claim {
     const message = createBaseClaim();
     message.namespace = object.namespace ?? "";
     message.uid = object.uid ?? "";
@@ -171,12 +168,9 @@ export const NodePrepareResourcesRequest: MessageFns<NodePrepareResourcesRequest
     }
   },
 
-  create(base?: DeepPartial<NodePrepareResourcesRequest>): NodePrepareResourcesRequest {
-    return NodePrepareResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePrepareResourcesRequest>): NodePrepareResourcesRequest {
+  create(object: DeepPartial<NodePrepareResourcesRequest> = {}): NodePrepareResourcesRequest {
     const message = createBaseNodePrepareResourcesRequest();
-    message.claims = object.claims?.map((e) => Claim.fromPartial(e)) || [];
+    message.claims = object.claims?.map((e) => Claim.create(e)) || [];
     return message;
   },
 };
@@ -224,15 +218,12 @@ export const NodePrepareResourcesResponse: MessageFns<NodePrepareResourcesRespon
     }
   },
 
-  create(base?: DeepPartial<NodePrepareResourcesResponse>): NodePrepareResourcesResponse {
-    return NodePrepareResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePrepareResourcesResponse>): NodePrepareResourcesResponse {
+  create(object: DeepPartial<NodePrepareResourcesResponse> = {}): NodePrepareResourcesResponse {
     const message = createBaseNodePrepareResourcesResponse();
     message.claims = (globalThis.Object.entries(object.claims ?? {}) as [string, NodePrepareResourceResponse][]).reduce(
       (acc: { [key: string]: NodePrepareResourceResponse }, [key, value]: [string, NodePrepareResourceResponse]) => {
         if (value !== undefined) {
-          acc[key] = NodePrepareResourceResponse.fromPartial(value);
+          acc[key] = NodePrepareResourceResponse.create(value);
         }
         return acc;
       },
@@ -293,14 +284,11 @@ export const NodePrepareResourcesResponse_ClaimsEntry: MessageFns<NodePrepareRes
     }
   },
 
-  create(base?: DeepPartial<NodePrepareResourcesResponse_ClaimsEntry>): NodePrepareResourcesResponse_ClaimsEntry {
-    return NodePrepareResourcesResponse_ClaimsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePrepareResourcesResponse_ClaimsEntry>): NodePrepareResourcesResponse_ClaimsEntry {
+  create(object: DeepPartial<NodePrepareResourcesResponse_ClaimsEntry> = {}): NodePrepareResourcesResponse_ClaimsEntry {
     const message = createBaseNodePrepareResourcesResponse_ClaimsEntry();
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null)
-      ? NodePrepareResourceResponse.fromPartial(object.value)
+      ? NodePrepareResourceResponse.create(object.value)
       : undefined;
     return message;
   },
@@ -357,12 +345,9 @@ export const NodePrepareResourceResponse: MessageFns<NodePrepareResourceResponse
     }
   },
 
-  create(base?: DeepPartial<NodePrepareResourceResponse>): NodePrepareResourceResponse {
-    return NodePrepareResourceResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePrepareResourceResponse>): NodePrepareResourceResponse {
+  create(object: DeepPartial<NodePrepareResourceResponse> = {}): NodePrepareResourceResponse {
     const message = createBaseNodePrepareResourceResponse();
-    message.devices = object.devices?.map((e) => Device.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => Device.create(e)) || [];
     message.error = object.error ?? "";
     return message;
   },
@@ -441,10 +426,7 @@ export const Device: MessageFns<Device> = {
     }
   },
 
-  create(base?: DeepPartial<Device>): Device {
-    return Device.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Device>): Device {
+  create(object: DeepPartial<Device> = {}): Device {
     const message = createBaseDevice();
     message.requestNames = object.requestNames?.map((e) => e) || [];
     message.poolName = object.poolName ?? "";
@@ -494,12 +476,9 @@ export const NodeUnprepareResourcesRequest: MessageFns<NodeUnprepareResourcesReq
     }
   },
 
-  create(base?: DeepPartial<NodeUnprepareResourcesRequest>): NodeUnprepareResourcesRequest {
-    return NodeUnprepareResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeUnprepareResourcesRequest>): NodeUnprepareResourcesRequest {
+  create(object: DeepPartial<NodeUnprepareResourcesRequest> = {}): NodeUnprepareResourcesRequest {
     const message = createBaseNodeUnprepareResourcesRequest();
-    message.claims = object.claims?.map((e) => Claim.fromPartial(e)) || [];
+    message.claims = object.claims?.map((e) => Claim.create(e)) || [];
     return message;
   },
 };
@@ -547,10 +526,7 @@ export const NodeUnprepareResourcesResponse: MessageFns<NodeUnprepareResourcesRe
     }
   },
 
-  create(base?: DeepPartial<NodeUnprepareResourcesResponse>): NodeUnprepareResourcesResponse {
-    return NodeUnprepareResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeUnprepareResourcesResponse>): NodeUnprepareResourcesResponse {
+  create(object: DeepPartial<NodeUnprepareResourcesResponse> = {}): NodeUnprepareResourcesResponse {
     const message = createBaseNodeUnprepareResourcesResponse();
     message.claims = (globalThis.Object.entries(object.claims ?? {}) as [string, NodeUnprepareResourceResponse][])
       .reduce(
@@ -559,7 +535,7 @@ export const NodeUnprepareResourcesResponse: MessageFns<NodeUnprepareResourcesRe
           [key, value]: [string, NodeUnprepareResourceResponse],
         ) => {
           if (value !== undefined) {
-            acc[key] = NodeUnprepareResourceResponse.fromPartial(value);
+            acc[key] = NodeUnprepareResourceResponse.create(value);
           }
           return acc;
         },
@@ -620,16 +596,11 @@ export const NodeUnprepareResourcesResponse_ClaimsEntry: MessageFns<NodeUnprepar
     }
   },
 
-  create(base?: DeepPartial<NodeUnprepareResourcesResponse_ClaimsEntry>): NodeUnprepareResourcesResponse_ClaimsEntry {
-    return NodeUnprepareResourcesResponse_ClaimsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(
-    object: DeepPartial<NodeUnprepareResourcesResponse_ClaimsEntry>,
-  ): NodeUnprepareResourcesResponse_ClaimsEntry {
+  create(object: DeepPartial<NodeUnprepareResourcesResponse_ClaimsEntry> = {}): NodeUnprepareResourcesResponse_ClaimsEntry {
     const message = createBaseNodeUnprepareResourcesResponse_ClaimsEntry();
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null)
-      ? NodeUnprepareResourceResponse.fromPartial(object.value)
+      ? NodeUnprepareResourceResponse.create(object.value)
       : undefined;
     return message;
   },
@@ -675,10 +646,7 @@ export const NodeUnprepareResourceResponse: MessageFns<NodeUnprepareResourceResp
     }
   },
 
-  create(base?: DeepPartial<NodeUnprepareResourceResponse>): NodeUnprepareResourceResponse {
-    return NodeUnprepareResourceResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeUnprepareResourceResponse>): NodeUnprepareResourceResponse {
+  create(object: DeepPartial<NodeUnprepareResourceResponse> = {}): NodeUnprepareResourceResponse {
     const message = createBaseNodeUnprepareResourceResponse();
     message.error = object.error ?? "";
     return message;
@@ -730,5 +698,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

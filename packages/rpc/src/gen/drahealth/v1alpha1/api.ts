@@ -68,10 +68,7 @@ export const NodeWatchResourcesRequest: MessageFns<NodeWatchResourcesRequest> = 
     }
   },
 
-  create(base?: DeepPartial<NodeWatchResourcesRequest>): NodeWatchResourcesRequest {
-    return NodeWatchResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<NodeWatchResourcesRequest>): NodeWatchResourcesRequest {
+  create(_: DeepPartial<NodeWatchResourcesRequest> = {}): NodeWatchResourcesRequest {
     const message = createBaseNodeWatchResourcesRequest();
     return message;
   },
@@ -117,12 +114,9 @@ export const NodeWatchResourcesResponse: MessageFns<NodeWatchResourcesResponse> 
     }
   },
 
-  create(base?: DeepPartial<NodeWatchResourcesResponse>): NodeWatchResourcesResponse {
-    return NodeWatchResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeWatchResourcesResponse>): NodeWatchResourcesResponse {
+  create(object: DeepPartial<NodeWatchResourcesResponse> = {}): NodeWatchResourcesResponse {
     const message = createBaseNodeWatchResourcesResponse();
-    message.devices = object.devices?.map((e) => DeviceHealth.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => DeviceHealth.create(e)) || [];
     return message;
   },
 };
@@ -178,10 +172,7 @@ export const DeviceIdentifier: MessageFns<DeviceIdentifier> = {
     }
   },
 
-  create(base?: DeepPartial<DeviceIdentifier>): DeviceIdentifier {
-    return DeviceIdentifier.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeviceIdentifier>): DeviceIdentifier {
+  create(object: DeepPartial<DeviceIdentifier> = {}): DeviceIdentifier {
     const message = createBaseDeviceIdentifier();
     message.poolName = object.poolName ?? "";
     message.deviceName = object.deviceName ?? "";
@@ -273,13 +264,10 @@ export const DeviceHealth: MessageFns<DeviceHealth> = {
     }
   },
 
-  create(base?: DeepPartial<DeviceHealth>): DeviceHealth {
-    return DeviceHealth.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeviceHealth>): DeviceHealth {
+  create(object: DeepPartial<DeviceHealth> = {}): DeviceHealth {
     const message = createBaseDeviceHealth();
     message.device = (object.device !== undefined && object.device !== null)
-      ? DeviceIdentifier.fromPartial(object.device)
+      ? DeviceIdentifier.create(object.device)
       : undefined;
     message.health = object.health ?? 0;
     message.lastUpdatedTime = object.lastUpdatedTime ?? 0;
@@ -321,5 +309,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

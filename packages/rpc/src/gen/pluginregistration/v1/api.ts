@@ -56,10 +56,7 @@ export const InfoRequest: MessageFns<InfoRequest> = {
     }
   },
 
-  create(base?: DeepPartial<InfoRequest>): InfoRequest {
-    return InfoRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<InfoRequest>): InfoRequest {
+  create(_: DeepPartial<InfoRequest> = {}): InfoRequest {
     const message = createBaseInfoRequest();
     return message;
   },
@@ -138,10 +135,7 @@ export const PluginInfo: MessageFns<PluginInfo> = {
     }
   },
 
-  create(base?: DeepPartial<PluginInfo>): PluginInfo {
-    return PluginInfo.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PluginInfo>): PluginInfo {
+  create(object: DeepPartial<PluginInfo> = {}): PluginInfo {
     const message = createBasePluginInfo();
     message.type = object.type ?? "";
     message.name = object.name ?? "";
@@ -202,10 +196,7 @@ export const RegistrationStatus: MessageFns<RegistrationStatus> = {
     }
   },
 
-  create(base?: DeepPartial<RegistrationStatus>): RegistrationStatus {
-    return RegistrationStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RegistrationStatus>): RegistrationStatus {
+  create(object: DeepPartial<RegistrationStatus> = {}): RegistrationStatus {
     const message = createBaseRegistrationStatus();
     message.pluginRegistered = object.pluginRegistered ?? false;
     message.error = object.error ?? "";
@@ -242,10 +233,7 @@ export const RegistrationStatusResponse: MessageFns<RegistrationStatusResponse> 
     }
   },
 
-  create(base?: DeepPartial<RegistrationStatusResponse>): RegistrationStatusResponse {
-    return RegistrationStatusResponse.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RegistrationStatusResponse>): RegistrationStatusResponse {
+  create(_: DeepPartial<RegistrationStatusResponse> = {}): RegistrationStatusResponse {
     const message = createBaseRegistrationStatusResponse();
     return message;
   },
@@ -292,5 +280,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

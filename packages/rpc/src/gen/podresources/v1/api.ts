@@ -104,10 +104,7 @@ export const ListPodResourcesRequest: MessageFns<ListPodResourcesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListPodResourcesRequest>): ListPodResourcesRequest {
-    return ListPodResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListPodResourcesRequest>): ListPodResourcesRequest {
+  create(_: DeepPartial<ListPodResourcesRequest> = {}): ListPodResourcesRequest {
     const message = createBaseListPodResourcesRequest();
     return message;
   },
@@ -153,12 +150,9 @@ export const ListPodResourcesResponse: MessageFns<ListPodResourcesResponse> = {
     }
   },
 
-  create(base?: DeepPartial<ListPodResourcesResponse>): ListPodResourcesResponse {
-    return ListPodResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListPodResourcesResponse>): ListPodResourcesResponse {
+  create(object: DeepPartial<ListPodResourcesResponse> = {}): ListPodResourcesResponse {
     const message = createBaseListPodResourcesResponse();
-    message.podResources = object.podResources?.map((e) => PodResources.fromPartial(e)) || [];
+    message.podResources = object.podResources?.map((e) => PodResources.create(e)) || [];
     return message;
   },
 };
@@ -192,10 +186,7 @@ export const AllocatableResourcesRequest: MessageFns<AllocatableResourcesRequest
     }
   },
 
-  create(base?: DeepPartial<AllocatableResourcesRequest>): AllocatableResourcesRequest {
-    return AllocatableResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AllocatableResourcesRequest>): AllocatableResourcesRequest {
+  create(_: DeepPartial<AllocatableResourcesRequest> = {}): AllocatableResourcesRequest {
     const message = createBaseAllocatableResourcesRequest();
     return message;
   },
@@ -241,12 +232,9 @@ export const AllocatableResourcesResponse: MessageFns<AllocatableResourcesRespon
     }
   },
 
-  create(base?: DeepPartial<AllocatableResourcesResponse>): AllocatableResourcesResponse {
-    return AllocatableResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AllocatableResourcesResponse>): AllocatableResourcesResponse {
+  create(object: DeepPartial<AllocatableResourcesResponse> = {}): AllocatableResourcesResponse {
     const message = createBaseAllocatableResourcesResponse();
-    message.devices = object.devices?.map((e) => ContainerDevices.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => ContainerDevices.create(e)) || [];
     return message;
   },
 };
@@ -302,10 +290,7 @@ export const GetPodResourcesRequest: MessageFns<GetPodResourcesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GetPodResourcesRequest>): GetPodResourcesRequest {
-    return GetPodResourcesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<GetPodResourcesRequest>): GetPodResourcesRequest {
+  create(object: DeepPartial<GetPodResourcesRequest> = {}): GetPodResourcesRequest {
     const message = createBaseGetPodResourcesRequest();
     message.podName = object.podName ?? "";
     message.podNamespace = object.podNamespace ?? "";
@@ -353,13 +338,10 @@ export const GetPodResourcesResponse: MessageFns<GetPodResourcesResponse> = {
     }
   },
 
-  create(base?: DeepPartial<GetPodResourcesResponse>): GetPodResourcesResponse {
-    return GetPodResourcesResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<GetPodResourcesResponse>): GetPodResourcesResponse {
+  create(object: DeepPartial<GetPodResourcesResponse> = {}): GetPodResourcesResponse {
     const message = createBaseGetPodResourcesResponse();
     message.podResources = (object.podResources !== undefined && object.podResources !== null)
-      ? PodResources.fromPartial(object.podResources)
+      ? PodResources.create(object.podResources)
       : undefined;
     return message;
   },
@@ -427,14 +409,11 @@ export const PodResources: MessageFns<PodResources> = {
     }
   },
 
-  create(base?: DeepPartial<PodResources>): PodResources {
-    return PodResources.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodResources>): PodResources {
+  create(object: DeepPartial<PodResources> = {}): PodResources {
     const message = createBasePodResources();
     message.name = object.name ?? "";
     message.namespace = object.namespace ?? "";
-    message.containers = object.containers?.map((e) => ContainerResources.fromPartial(e)) || [];
+    message.containers = object.containers?.map((e) => ContainerResources.create(e)) || [];
     return message;
   },
 };
@@ -501,14 +480,11 @@ export const ContainerResources: MessageFns<ContainerResources> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerResources>): ContainerResources {
-    return ContainerResources.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerResources>): ContainerResources {
+  create(object: DeepPartial<ContainerResources> = {}): ContainerResources {
     const message = createBaseContainerResources();
     message.name = object.name ?? "";
-    message.devices = object.devices?.map((e) => ContainerDevices.fromPartial(e)) || [];
-    message.dynamicResources = object.dynamicResources?.map((e) => DynamicResource.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => ContainerDevices.create(e)) || [];
+    message.dynamicResources = object.dynamicResources?.map((e) => DynamicResource.create(e)) || [];
     return message;
   },
 };
@@ -575,15 +551,12 @@ export const ContainerDevices: MessageFns<ContainerDevices> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerDevices>): ContainerDevices {
-    return ContainerDevices.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerDevices>): ContainerDevices {
+  create(object: DeepPartial<ContainerDevices> = {}): ContainerDevices {
     const message = createBaseContainerDevices();
     message.resourceName = object.resourceName ?? "";
     message.deviceIds = object.deviceIds?.map((e) => e) || [];
     message.topology = (object.topology !== undefined && object.topology !== null)
-      ? TopologyInfo.fromPartial(object.topology)
+      ? TopologyInfo.create(object.topology)
       : undefined;
     return message;
   },
@@ -629,12 +602,9 @@ export const TopologyInfo: MessageFns<TopologyInfo> = {
     }
   },
 
-  create(base?: DeepPartial<TopologyInfo>): TopologyInfo {
-    return TopologyInfo.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TopologyInfo>): TopologyInfo {
+  create(object: DeepPartial<TopologyInfo> = {}): TopologyInfo {
     const message = createBaseTopologyInfo();
-    message.nodes = object.nodes?.map((e) => NUMANode.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => NUMANode.create(e)) || [];
     return message;
   },
 };
@@ -679,10 +649,7 @@ export const NUMANode: MessageFns<NUMANode> = {
     }
   },
 
-  create(base?: DeepPartial<NUMANode>): NUMANode {
-    return NUMANode.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NUMANode>): NUMANode {
+  create(object: DeepPartial<NUMANode> = {}): NUMANode {
     const message = createBaseNUMANode();
     message.ID = object.ID ?? 0;
     return message;
@@ -751,14 +718,11 @@ export const DynamicResource: MessageFns<DynamicResource> = {
     }
   },
 
-  create(base?: DeepPartial<DynamicResource>): DynamicResource {
-    return DynamicResource.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DynamicResource>): DynamicResource {
+  create(object: DeepPartial<DynamicResource> = {}): DynamicResource {
     const message = createBaseDynamicResource();
     message.claimName = object.claimName ?? "";
     message.claimNamespace = object.claimNamespace ?? "";
-    message.claimResources = object.claimResources?.map((e) => ClaimResource.fromPartial(e)) || [];
+    message.claimResources = object.claimResources?.map((e) => ClaimResource.create(e)) || [];
     return message;
   },
 };
@@ -836,12 +800,9 @@ export const ClaimResource: MessageFns<ClaimResource> = {
     }
   },
 
-  create(base?: DeepPartial<ClaimResource>): ClaimResource {
-    return ClaimResource.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClaimResource>): ClaimResource {
+  create(object: DeepPartial<ClaimResource> = {}): ClaimResource {
     const message = createBaseClaimResource();
-    message.cdiDevices = object.cdiDevices?.map((e) => CDIDevice.fromPartial(e)) || [];
+    message.cdiDevices = object.cdiDevices?.map((e) => CDIDevice.create(e)) || [];
     message.driverName = object.driverName ?? "";
     message.poolName = object.poolName ?? "";
     message.deviceName = object.deviceName ?? "";
@@ -889,10 +850,7 @@ export const CDIDevice: MessageFns<CDIDevice> = {
     }
   },
 
-  create(base?: DeepPartial<CDIDevice>): CDIDevice {
-    return CDIDevice.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CDIDevice>): CDIDevice {
+  create(object: DeepPartial<CDIDevice> = {}): CDIDevice {
     const message = createBaseCDIDevice();
     message.name = object.name ?? "";
     return message;
@@ -955,5 +913,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

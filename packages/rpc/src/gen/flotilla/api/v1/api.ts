@@ -188,10 +188,7 @@ export const ResourceRef: MessageFns<ResourceRef> = {
     }
   },
 
-  create(base?: DeepPartial<ResourceRef>): ResourceRef {
-    return ResourceRef.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ResourceRef>): ResourceRef {
+  create(object: DeepPartial<ResourceRef> = {}): ResourceRef {
     const message = createBaseResourceRef();
     message.group = object.group ?? "";
     message.version = object.version ?? "";
@@ -254,12 +251,9 @@ export const GetRequest: MessageFns<GetRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GetRequest>): GetRequest {
-    return GetRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<GetRequest>): GetRequest {
+  create(object: DeepPartial<GetRequest> = {}): GetRequest {
     const message = createBaseGetRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.resourceVersion = object.resourceVersion ?? "";
     return message;
   },
@@ -379,12 +373,9 @@ export const ListRequest: MessageFns<ListRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListRequest>): ListRequest {
-    return ListRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListRequest>): ListRequest {
+  create(object: DeepPartial<ListRequest> = {}): ListRequest {
     const message = createBaseListRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.labelSelector = object.labelSelector ?? "";
     message.fieldSelector = object.fieldSelector ?? "";
     message.resourceVersion = object.resourceVersion ?? "";
@@ -468,10 +459,7 @@ export const ListReply: MessageFns<ListReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListReply>): ListReply {
-    return ListReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListReply>): ListReply {
+  create(object: DeepPartial<ListReply> = {}): ListReply {
     const message = createBaseListReply();
     message.resourceVersion = object.resourceVersion ?? "";
     message.continue = object.continue ?? "";
@@ -595,12 +583,9 @@ export const WatchRequest: MessageFns<WatchRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchRequest>): WatchRequest {
-    return WatchRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchRequest>): WatchRequest {
+  create(object: DeepPartial<WatchRequest> = {}): WatchRequest {
     const message = createBaseWatchRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.labelSelector = object.labelSelector ?? "";
     message.fieldSelector = object.fieldSelector ?? "";
     message.resourceVersion = object.resourceVersion ?? "";
@@ -662,10 +647,7 @@ export const WatchEvent: MessageFns<WatchEvent> = {
     }
   },
 
-  create(base?: DeepPartial<WatchEvent>): WatchEvent {
-    return WatchEvent.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchEvent>): WatchEvent {
+  create(object: DeepPartial<WatchEvent> = {}): WatchEvent {
     const message = createBaseWatchEvent();
     message.type = object.type ?? "";
     message.object = object.object ?? Buffer.alloc(0);
@@ -713,12 +695,9 @@ export const WatchReply: MessageFns<WatchReply> = {
     }
   },
 
-  create(base?: DeepPartial<WatchReply>): WatchReply {
-    return WatchReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchReply>): WatchReply {
+  create(object: DeepPartial<WatchReply> = {}): WatchReply {
     const message = createBaseWatchReply();
-    message.events = object.events?.map((e) => WatchEvent.fromPartial(e)) || [];
+    message.events = object.events?.map((e) => WatchEvent.create(e)) || [];
     return message;
   },
 };
@@ -807,12 +786,9 @@ export const WriteRequest: MessageFns<WriteRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WriteRequest>): WriteRequest {
-    return WriteRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WriteRequest>): WriteRequest {
+  create(object: DeepPartial<WriteRequest> = {}): WriteRequest {
     const message = createBaseWriteRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.object = object.object ?? Buffer.alloc(0);
     message.fieldManager = object.fieldManager ?? "";
     message.dryRun = object.dryRun?.map((e) => e) || [];
@@ -916,12 +892,9 @@ export const PatchRequest: MessageFns<PatchRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PatchRequest>): PatchRequest {
-    return PatchRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PatchRequest>): PatchRequest {
+  create(object: DeepPartial<PatchRequest> = {}): PatchRequest {
     const message = createBasePatchRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.patch = object.patch ?? Buffer.alloc(0);
     message.contentType = object.contentType ?? "";
     message.fieldManager = object.fieldManager ?? "";
@@ -982,12 +955,9 @@ export const DeleteRequest: MessageFns<DeleteRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DeleteRequest>): DeleteRequest {
-    return DeleteRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeleteRequest>): DeleteRequest {
+  create(object: DeepPartial<DeleteRequest> = {}): DeleteRequest {
     const message = createBaseDeleteRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.options = object.options ?? Buffer.alloc(0);
     return message;
   },
@@ -1066,12 +1036,9 @@ export const DeleteCollectionRequest: MessageFns<DeleteCollectionRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DeleteCollectionRequest>): DeleteCollectionRequest {
-    return DeleteCollectionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DeleteCollectionRequest>): DeleteCollectionRequest {
+  create(object: DeepPartial<DeleteCollectionRequest> = {}): DeleteCollectionRequest {
     const message = createBaseDeleteCollectionRequest();
-    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.fromPartial(object.ref) : undefined;
+    message.ref = (object.ref !== undefined && object.ref !== null) ? ResourceRef.create(object.ref) : undefined;
     message.labelSelector = object.labelSelector ?? "";
     message.fieldSelector = object.fieldSelector ?? "";
     message.options = object.options ?? Buffer.alloc(0);
@@ -1130,10 +1097,7 @@ export const ObjectReply: MessageFns<ObjectReply> = {
     }
   },
 
-  create(base?: DeepPartial<ObjectReply>): ObjectReply {
-    return ObjectReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ObjectReply>): ObjectReply {
+  create(object: DeepPartial<ObjectReply> = {}): ObjectReply {
     const message = createBaseObjectReply();
     message.object = object.object ?? Buffer.alloc(0);
     message.warnings = object.warnings?.map((e) => e) || [];
@@ -1242,5 +1206,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -240,58 +240,55 @@ export const AgentTask: MessageFns<AgentTask> = {
     }
   },
 
-  create(base?: DeepPartial<AgentTask>): AgentTask {
-    return AgentTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AgentTask>): AgentTask {
+  create(object: DeepPartial<AgentTask> = {}): AgentTask {
     const message = createBaseAgentTask();
     message.id = object.id ?? "";
     switch (object.kind?.$case) {
       case "link": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "link", value: LinkTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "link", value: LinkTask.create(object.kind.value) };
         }
         break;
       }
       case "http": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "http", value: HttpTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "http", value: HttpTask.create(object.kind.value) };
         }
         break;
       }
       case "dns": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "dns", value: DnsTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "dns", value: DnsTask.create(object.kind.value) };
         }
         break;
       }
       case "stress": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "stress", value: StressTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "stress", value: StressTask.create(object.kind.value) };
         }
         break;
       }
       case "etcdWatch": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "etcdWatch", value: EtcdWatchTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "etcdWatch", value: EtcdWatchTask.create(object.kind.value) };
         }
         break;
       }
       case "clock": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "clock", value: ClockTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "clock", value: ClockTask.create(object.kind.value) };
         }
         break;
       }
       case "damage": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "damage", value: DamageTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "damage", value: DamageTask.create(object.kind.value) };
         }
         break;
       }
       case "syncDelay": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "syncDelay", value: SyncDelayTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "syncDelay", value: SyncDelayTask.create(object.kind.value) };
         }
         break;
       }
@@ -351,14 +348,11 @@ export const LinkTask: MessageFns<LinkTask> = {
     }
   },
 
-  create(base?: DeepPartial<LinkTask>): LinkTask {
-    return LinkTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinkTask>): LinkTask {
+  create(object: DeepPartial<LinkTask> = {}): LinkTask {
     const message = createBaseLinkTask();
-    message.interfaces = object.interfaces?.map((e) => NetworkInterface.fromPartial(e)) || [];
+    message.interfaces = object.interfaces?.map((e) => NetworkInterface.create(e)) || [];
     message.fault = (object.fault !== undefined && object.fault !== null)
-      ? NetworkFault.fromPartial(object.fault)
+      ? NetworkFault.create(object.fault)
       : undefined;
     return message;
   },
@@ -426,10 +420,7 @@ export const NetworkInterface: MessageFns<NetworkInterface> = {
     }
   },
 
-  create(base?: DeepPartial<NetworkInterface>): NetworkInterface {
-    return NetworkInterface.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NetworkInterface>): NetworkInterface {
+  create(object: DeepPartial<NetworkInterface> = {}): NetworkInterface {
     const message = createBaseNetworkInterface();
     message.network = object.network ?? "";
     message.device = object.device ?? "";
@@ -500,15 +491,12 @@ export const HttpTask: MessageFns<HttpTask> = {
     }
   },
 
-  create(base?: DeepPartial<HttpTask>): HttpTask {
-    return HttpTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HttpTask>): HttpTask {
+  create(object: DeepPartial<HttpTask> = {}): HttpTask {
     const message = createBaseHttpTask();
     message.fault = (object.fault !== undefined && object.fault !== null)
-      ? HttpFault.fromPartial(object.fault)
+      ? HttpFault.create(object.fault)
       : undefined;
-    message.tls = (object.tls !== undefined && object.tls !== null) ? TlsFiles.fromPartial(object.tls) : undefined;
+    message.tls = (object.tls !== undefined && object.tls !== null) ? TlsFiles.create(object.tls) : undefined;
     message.network = object.network ?? "";
     return message;
   },
@@ -576,10 +564,7 @@ export const TlsFiles: MessageFns<TlsFiles> = {
     }
   },
 
-  create(base?: DeepPartial<TlsFiles>): TlsFiles {
-    return TlsFiles.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TlsFiles>): TlsFiles {
+  create(object: DeepPartial<TlsFiles> = {}): TlsFiles {
     const message = createBaseTlsFiles();
     message.cert = object.cert ?? "";
     message.key = object.key ?? "";
@@ -650,19 +635,16 @@ export const DnsTask: MessageFns<DnsTask> = {
     }
   },
 
-  create(base?: DeepPartial<DnsTask>): DnsTask {
-    return DnsTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DnsTask>): DnsTask {
+  create(object: DeepPartial<DnsTask> = {}): DnsTask {
     const message = createBaseDnsTask();
     message.queries = (object.queries !== undefined && object.queries !== null)
-      ? NetworkInterface.fromPartial(object.queries)
+      ? NetworkInterface.create(object.queries)
       : undefined;
     message.responses = (object.responses !== undefined && object.responses !== null)
-      ? NetworkInterface.fromPartial(object.responses)
+      ? NetworkInterface.create(object.responses)
       : undefined;
     message.fault = (object.fault !== undefined && object.fault !== null)
-      ? DnsFault.fromPartial(object.fault)
+      ? DnsFault.create(object.fault)
       : undefined;
     return message;
   },
@@ -730,16 +712,13 @@ export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdWatchTask>): EtcdWatchTask {
-    return EtcdWatchTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<EtcdWatchTask>): EtcdWatchTask {
+  create(object: DeepPartial<EtcdWatchTask> = {}): EtcdWatchTask {
     const message = createBaseEtcdWatchTask();
     message.client = (object.client !== undefined && object.client !== null)
-      ? KeyFiles.fromPartial(object.client)
+      ? KeyFiles.create(object.client)
       : undefined;
     message.ca = object.ca ?? "";
-    message.members = object.members?.map((e) => EtcdEndpoint.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => EtcdEndpoint.create(e)) || [];
     return message;
   },
 };
@@ -806,15 +785,12 @@ export const EtcdEndpoint: MessageFns<EtcdEndpoint> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdEndpoint>): EtcdEndpoint {
-    return EtcdEndpoint.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<EtcdEndpoint>): EtcdEndpoint {
+  create(object: DeepPartial<EtcdEndpoint> = {}): EtcdEndpoint {
     const message = createBaseEtcdEndpoint();
     message.address = object.address ?? "";
     message.port = object.port ?? 0;
     message.server = (object.server !== undefined && object.server !== null)
-      ? KeyFiles.fromPartial(object.server)
+      ? KeyFiles.create(object.server)
       : undefined;
     return message;
   },
@@ -871,10 +847,7 @@ export const KeyFiles: MessageFns<KeyFiles> = {
     }
   },
 
-  create(base?: DeepPartial<KeyFiles>): KeyFiles {
-    return KeyFiles.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<KeyFiles>): KeyFiles {
+  create(object: DeepPartial<KeyFiles> = {}): KeyFiles {
     const message = createBaseKeyFiles();
     message.cert = object.cert ?? "";
     message.key = object.key ?? "";
@@ -933,14 +906,11 @@ export const StressTask: MessageFns<StressTask> = {
     }
   },
 
-  create(base?: DeepPartial<StressTask>): StressTask {
-    return StressTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StressTask>): StressTask {
+  create(object: DeepPartial<StressTask> = {}): StressTask {
     const message = createBaseStressTask();
-    message.containers = object.containers?.map((e) => StressedContainer.fromPartial(e)) || [];
+    message.containers = object.containers?.map((e) => StressedContainer.create(e)) || [];
     message.fault = (object.fault !== undefined && object.fault !== null)
-      ? StressFault.fromPartial(object.fault)
+      ? StressFault.create(object.fault)
       : undefined;
     return message;
   },
@@ -1019,10 +989,7 @@ export const StressedContainer: MessageFns<StressedContainer> = {
     }
   },
 
-  create(base?: DeepPartial<StressedContainer>): StressedContainer {
-    return StressedContainer.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StressedContainer>): StressedContainer {
+  create(object: DeepPartial<StressedContainer> = {}): StressedContainer {
     const message = createBaseStressedContainer();
     message.name = object.name ?? "";
     message.cgroups = object.cgroups?.map((e) => e) || [];
@@ -1083,12 +1050,9 @@ export const ClockTask: MessageFns<ClockTask> = {
     }
   },
 
-  create(base?: DeepPartial<ClockTask>): ClockTask {
-    return ClockTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClockTask>): ClockTask {
+  create(object: DeepPartial<ClockTask> = {}): ClockTask {
     const message = createBaseClockTask();
-    message.processes = object.processes?.map((e) => TargetProcess.fromPartial(e)) || [];
+    message.processes = object.processes?.map((e) => TargetProcess.create(e)) || [];
     message.offsetMs = object.offsetMs ?? 0;
     return message;
   },
@@ -1145,13 +1109,10 @@ export const SyncDelayTask: MessageFns<SyncDelayTask> = {
     }
   },
 
-  create(base?: DeepPartial<SyncDelayTask>): SyncDelayTask {
-    return SyncDelayTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SyncDelayTask>): SyncDelayTask {
+  create(object: DeepPartial<SyncDelayTask> = {}): SyncDelayTask {
     const message = createBaseSyncDelayTask();
     message.target = (object.target !== undefined && object.target !== null)
-      ? TargetProcess.fromPartial(object.target)
+      ? TargetProcess.create(object.target)
       : undefined;
     message.delayMs = object.delayMs ?? 0;
     return message;
@@ -1220,15 +1181,12 @@ export const DamageTask: MessageFns<DamageTask> = {
     }
   },
 
-  create(base?: DeepPartial<DamageTask>): DamageTask {
-    return DamageTask.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DamageTask>): DamageTask {
+  create(object: DeepPartial<DamageTask> = {}): DamageTask {
     const message = createBaseDamageTask();
     message.directory = object.directory ?? "";
     message.volumePath = object.volumePath ?? "";
     message.damage = (object.damage !== undefined && object.damage !== null)
-      ? FileDamage.fromPartial(object.damage)
+      ? FileDamage.create(object.damage)
       : undefined;
     return message;
   },
@@ -1285,10 +1243,7 @@ export const TargetProcess: MessageFns<TargetProcess> = {
     }
   },
 
-  create(base?: DeepPartial<TargetProcess>): TargetProcess {
-    return TargetProcess.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TargetProcess>): TargetProcess {
+  create(object: DeepPartial<TargetProcess> = {}): TargetProcess {
     const message = createBaseTargetProcess();
     message.pid = object.pid ?? 0;
     message.startTicks = object.startTicks ?? "";
@@ -1380,10 +1335,7 @@ export const AgentReport: MessageFns<AgentReport> = {
     }
   },
 
-  create(base?: DeepPartial<AgentReport>): AgentReport {
-    return AgentReport.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AgentReport>): AgentReport {
+  create(object: DeepPartial<AgentReport> = {}): AgentReport {
     const message = createBaseAgentReport();
     message.id = object.id ?? "";
     message.hits = object.hits ?? 0;
@@ -1407,5 +1359,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -831,10 +831,7 @@ export const SaveSnapshotRequest: MessageFns<SaveSnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SaveSnapshotRequest>): SaveSnapshotRequest {
-    return SaveSnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SaveSnapshotRequest>): SaveSnapshotRequest {
+  create(object: DeepPartial<SaveSnapshotRequest> = {}): SaveSnapshotRequest {
     const message = createBaseSaveSnapshotRequest();
     message.name = object.name ?? "";
     message.skipExternalVolumes = object.skipExternalVolumes ?? false;
@@ -926,10 +923,7 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RestoreSnapshotRequest>): RestoreSnapshotRequest {
-    return RestoreSnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RestoreSnapshotRequest>): RestoreSnapshotRequest {
+  create(object: DeepPartial<RestoreSnapshotRequest> = {}): RestoreSnapshotRequest {
     const message = createBaseRestoreSnapshotRequest();
     message.name = object.name ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
@@ -969,10 +963,7 @@ export const ListSnapshotsRequest: MessageFns<ListSnapshotsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListSnapshotsRequest>): ListSnapshotsRequest {
-    return ListSnapshotsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListSnapshotsRequest>): ListSnapshotsRequest {
+  create(_: DeepPartial<ListSnapshotsRequest> = {}): ListSnapshotsRequest {
     const message = createBaseListSnapshotsRequest();
     return message;
   },
@@ -1040,13 +1031,10 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListSnapshotsReply>): ListSnapshotsReply {
-    return ListSnapshotsReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListSnapshotsReply>): ListSnapshotsReply {
+  create(object: DeepPartial<ListSnapshotsReply> = {}): ListSnapshotsReply {
     const message = createBaseListSnapshotsReply();
-    message.snapshots = object.snapshots?.map((e) => SnapshotInfo.fromPartial(e)) || [];
-    message.damaged = object.damaged?.map((e) => DamagedSnapshot.fromPartial(e)) || [];
+    message.snapshots = object.snapshots?.map((e) => SnapshotInfo.create(e)) || [];
+    message.damaged = object.damaged?.map((e) => DamagedSnapshot.create(e)) || [];
     message.supported = object.supported ?? false;
     return message;
   },
@@ -1103,10 +1091,7 @@ export const DamagedSnapshot: MessageFns<DamagedSnapshot> = {
     }
   },
 
-  create(base?: DeepPartial<DamagedSnapshot>): DamagedSnapshot {
-    return DamagedSnapshot.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DamagedSnapshot>): DamagedSnapshot {
+  create(object: DeepPartial<DamagedSnapshot> = {}): DamagedSnapshot {
     const message = createBaseDamagedSnapshot();
     message.name = object.name ?? "";
     message.message = object.message ?? "";
@@ -1198,10 +1183,7 @@ export const SnapshotInfo: MessageFns<SnapshotInfo> = {
     }
   },
 
-  create(base?: DeepPartial<SnapshotInfo>): SnapshotInfo {
-    return SnapshotInfo.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SnapshotInfo>): SnapshotInfo {
+  create(object: DeepPartial<SnapshotInfo> = {}): SnapshotInfo {
     const message = createBaseSnapshotInfo();
     message.name = object.name ?? "";
     message.createdMs = object.createdMs ?? 0;
@@ -1252,10 +1234,7 @@ export const KeepSnapshotRequest: MessageFns<KeepSnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<KeepSnapshotRequest>): KeepSnapshotRequest {
-    return KeepSnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<KeepSnapshotRequest>): KeepSnapshotRequest {
+  create(object: DeepPartial<KeepSnapshotRequest> = {}): KeepSnapshotRequest {
     const message = createBaseKeepSnapshotRequest();
     message.name = object.name ?? "";
     return message;
@@ -1291,10 +1270,7 @@ export const KeepSnapshotReply: MessageFns<KeepSnapshotReply> = {
     }
   },
 
-  create(base?: DeepPartial<KeepSnapshotReply>): KeepSnapshotReply {
-    return KeepSnapshotReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<KeepSnapshotReply>): KeepSnapshotReply {
+  create(_: DeepPartial<KeepSnapshotReply> = {}): KeepSnapshotReply {
     const message = createBaseKeepSnapshotReply();
     return message;
   },
@@ -1340,10 +1316,7 @@ export const RemoveSnapshotRequest: MessageFns<RemoveSnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveSnapshotRequest>): RemoveSnapshotRequest {
-    return RemoveSnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemoveSnapshotRequest>): RemoveSnapshotRequest {
+  create(object: DeepPartial<RemoveSnapshotRequest> = {}): RemoveSnapshotRequest {
     const message = createBaseRemoveSnapshotRequest();
     message.name = object.name ?? "";
     return message;
@@ -1379,10 +1352,7 @@ export const RemoveSnapshotReply: MessageFns<RemoveSnapshotReply> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveSnapshotReply>): RemoveSnapshotReply {
-    return RemoveSnapshotReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemoveSnapshotReply>): RemoveSnapshotReply {
+  create(_: DeepPartial<RemoveSnapshotReply> = {}): RemoveSnapshotReply {
     const message = createBaseRemoveSnapshotReply();
     return message;
   },
@@ -1439,10 +1409,7 @@ export const ExportSnapshotRequest: MessageFns<ExportSnapshotRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ExportSnapshotRequest>): ExportSnapshotRequest {
-    return ExportSnapshotRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExportSnapshotRequest>): ExportSnapshotRequest {
+  create(object: DeepPartial<ExportSnapshotRequest> = {}): ExportSnapshotRequest {
     const message = createBaseExportSnapshotRequest();
     message.name = object.name ?? "";
     message.path = object.path ?? "";
@@ -1501,10 +1468,7 @@ export const ExportForTemporaryRequest: MessageFns<ExportForTemporaryRequest> = 
     }
   },
 
-  create(base?: DeepPartial<ExportForTemporaryRequest>): ExportForTemporaryRequest {
-    return ExportForTemporaryRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExportForTemporaryRequest>): ExportForTemporaryRequest {
+  create(object: DeepPartial<ExportForTemporaryRequest> = {}): ExportForTemporaryRequest {
     const message = createBaseExportForTemporaryRequest();
     message.snapshot = object.snapshot ?? "";
     message.path = object.path ?? "";
@@ -1563,13 +1527,10 @@ export const ExportForTemporaryReply: MessageFns<ExportForTemporaryReply> = {
     }
   },
 
-  create(base?: DeepPartial<ExportForTemporaryReply>): ExportForTemporaryReply {
-    return ExportForTemporaryReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExportForTemporaryReply>): ExportForTemporaryReply {
+  create(object: DeepPartial<ExportForTemporaryReply> = {}): ExportForTemporaryReply {
     const message = createBaseExportForTemporaryReply();
     message.progress = (object.progress !== undefined && object.progress !== null)
-      ? Progress.fromPartial(object.progress)
+      ? Progress.create(object.progress)
       : undefined;
     message.images = object.images?.map((e) => e) || [];
     return message;
@@ -1649,13 +1610,10 @@ export const CloneRequest: MessageFns<CloneRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CloneRequest>): CloneRequest {
-    return CloneRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CloneRequest>): CloneRequest {
+  create(object: DeepPartial<CloneRequest> = {}): CloneRequest {
     const message = createBaseCloneRequest();
     message.cluster = (object.cluster !== undefined && object.cluster !== null)
-      ? ClusterRequest.fromPartial(object.cluster)
+      ? ClusterRequest.create(object.cluster)
       : undefined;
     message.timeoutMs = object.timeoutMs ?? 0;
     message.path = object.path ?? "";
@@ -1693,10 +1651,7 @@ export const ListBlockedEgressRequest: MessageFns<ListBlockedEgressRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListBlockedEgressRequest>): ListBlockedEgressRequest {
-    return ListBlockedEgressRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListBlockedEgressRequest>): ListBlockedEgressRequest {
+  create(_: DeepPartial<ListBlockedEgressRequest> = {}): ListBlockedEgressRequest {
     const message = createBaseListBlockedEgressRequest();
     return message;
   },
@@ -1753,12 +1708,9 @@ export const ListBlockedEgressReply: MessageFns<ListBlockedEgressReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListBlockedEgressReply>): ListBlockedEgressReply {
-    return ListBlockedEgressReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListBlockedEgressReply>): ListBlockedEgressReply {
+  create(object: DeepPartial<ListBlockedEgressReply> = {}): ListBlockedEgressReply {
     const message = createBaseListBlockedEgressReply();
-    message.destinations = object.destinations?.map((e) => BlockedDestination.fromPartial(e)) || [];
+    message.destinations = object.destinations?.map((e) => BlockedDestination.create(e)) || [];
     message.truncated = object.truncated ?? false;
     return message;
   },
@@ -1826,10 +1778,7 @@ export const BlockedDestination: MessageFns<BlockedDestination> = {
     }
   },
 
-  create(base?: DeepPartial<BlockedDestination>): BlockedDestination {
-    return BlockedDestination.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<BlockedDestination>): BlockedDestination {
+  create(object: DeepPartial<BlockedDestination> = {}): BlockedDestination {
     const message = createBaseBlockedDestination();
     message.host = object.host ?? "";
     message.port = object.port ?? 0;
@@ -1867,10 +1816,7 @@ export const CloudAccessRequest: MessageFns<CloudAccessRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CloudAccessRequest>): CloudAccessRequest {
-    return CloudAccessRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<CloudAccessRequest>): CloudAccessRequest {
+  create(_: DeepPartial<CloudAccessRequest> = {}): CloudAccessRequest {
     const message = createBaseCloudAccessRequest();
     return message;
   },
@@ -1927,10 +1873,7 @@ export const CloudAccessReply: MessageFns<CloudAccessReply> = {
     }
   },
 
-  create(base?: DeepPartial<CloudAccessReply>): CloudAccessReply {
-    return CloudAccessReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CloudAccessReply>): CloudAccessReply {
+  create(object: DeepPartial<CloudAccessReply> = {}): CloudAccessReply {
     const message = createBaseCloudAccessReply();
     message.socket = object.socket ?? "";
     message.token = object.token ?? "";
@@ -1967,10 +1910,7 @@ export const ListNodesRequest: MessageFns<ListNodesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListNodesRequest>): ListNodesRequest {
-    return ListNodesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListNodesRequest>): ListNodesRequest {
+  create(_: DeepPartial<ListNodesRequest> = {}): ListNodesRequest {
     const message = createBaseListNodesRequest();
     return message;
   },
@@ -2016,12 +1956,9 @@ export const ListNodesReply: MessageFns<ListNodesReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListNodesReply>): ListNodesReply {
-    return ListNodesReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListNodesReply>): ListNodesReply {
+  create(object: DeepPartial<ListNodesReply> = {}): ListNodesReply {
     const message = createBaseListNodesReply();
-    message.nodes = object.nodes?.map((e) => CloudNode.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => CloudNode.create(e)) || [];
     return message;
   },
 };
@@ -2113,10 +2050,7 @@ export const CloudNode: MessageFns<CloudNode> = {
     }
   },
 
-  create(base?: DeepPartial<CloudNode>): CloudNode {
-    return CloudNode.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CloudNode>): CloudNode {
+  create(object: DeepPartial<CloudNode> = {}): CloudNode {
     const message = createBaseCloudNode();
     message.name = object.name ?? "";
     message.role = object.role ?? "";
@@ -2186,10 +2120,7 @@ export const CloudNode_LabelsEntry: MessageFns<CloudNode_LabelsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<CloudNode_LabelsEntry>): CloudNode_LabelsEntry {
-    return CloudNode_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CloudNode_LabelsEntry>): CloudNode_LabelsEntry {
+  create(object: DeepPartial<CloudNode_LabelsEntry> = {}): CloudNode_LabelsEntry {
     const message = createBaseCloudNode_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2251,10 +2182,7 @@ export const AddNodeRequest: MessageFns<AddNodeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AddNodeRequest>): AddNodeRequest {
-    return AddNodeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AddNodeRequest>): AddNodeRequest {
+  create(object: DeepPartial<AddNodeRequest> = {}): AddNodeRequest {
     const message = createBaseAddNodeRequest();
     message.name = object.name ?? "";
     message.capacity = (globalThis.Object.entries(object.capacity ?? {}) as [string, string][]).reduce(
@@ -2321,10 +2249,7 @@ export const AddNodeRequest_CapacityEntry: MessageFns<AddNodeRequest_CapacityEnt
     }
   },
 
-  create(base?: DeepPartial<AddNodeRequest_CapacityEntry>): AddNodeRequest_CapacityEntry {
-    return AddNodeRequest_CapacityEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AddNodeRequest_CapacityEntry>): AddNodeRequest_CapacityEntry {
+  create(object: DeepPartial<AddNodeRequest_CapacityEntry> = {}): AddNodeRequest_CapacityEntry {
     const message = createBaseAddNodeRequest_CapacityEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -2361,10 +2286,7 @@ export const AddNodeReply: MessageFns<AddNodeReply> = {
     }
   },
 
-  create(base?: DeepPartial<AddNodeReply>): AddNodeReply {
-    return AddNodeReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<AddNodeReply>): AddNodeReply {
+  create(_: DeepPartial<AddNodeReply> = {}): AddNodeReply {
     const message = createBaseAddNodeReply();
     return message;
   },
@@ -2410,10 +2332,7 @@ export const RemoveNodeRequest: MessageFns<RemoveNodeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveNodeRequest>): RemoveNodeRequest {
-    return RemoveNodeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemoveNodeRequest>): RemoveNodeRequest {
+  create(object: DeepPartial<RemoveNodeRequest> = {}): RemoveNodeRequest {
     const message = createBaseRemoveNodeRequest();
     message.name = object.name ?? "";
     return message;
@@ -2449,10 +2368,7 @@ export const RemoveNodeReply: MessageFns<RemoveNodeReply> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveNodeReply>): RemoveNodeReply {
-    return RemoveNodeReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemoveNodeReply>): RemoveNodeReply {
+  create(_: DeepPartial<RemoveNodeReply> = {}): RemoveNodeReply {
     const message = createBaseRemoveNodeReply();
     return message;
   },
@@ -2542,13 +2458,10 @@ export const ClusterRequest: MessageFns<ClusterRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ClusterRequest>): ClusterRequest {
-    return ClusterRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClusterRequest>): ClusterRequest {
+  create(object: DeepPartial<ClusterRequest> = {}): ClusterRequest {
     const message = createBaseClusterRequest();
     message.file = (object.file !== undefined && object.file !== null)
-      ? ClusterFile.fromPartial(object.file)
+      ? ClusterFile.create(object.file)
       : undefined;
     message.patch = object.patch ?? "";
     message.dockerEndpoint = object.dockerEndpoint ?? undefined;
@@ -2609,10 +2522,7 @@ export const ClusterFile: MessageFns<ClusterFile> = {
     }
   },
 
-  create(base?: DeepPartial<ClusterFile>): ClusterFile {
-    return ClusterFile.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClusterFile>): ClusterFile {
+  create(object: DeepPartial<ClusterFile> = {}): ClusterFile {
     const message = createBaseClusterFile();
     message.text = object.text ?? "";
     message.dir = object.dir ?? "";
@@ -2682,13 +2592,10 @@ export const UpRequest: MessageFns<UpRequest> = {
     }
   },
 
-  create(base?: DeepPartial<UpRequest>): UpRequest {
-    return UpRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UpRequest>): UpRequest {
+  create(object: DeepPartial<UpRequest> = {}): UpRequest {
     const message = createBaseUpRequest();
     message.cluster = (object.cluster !== undefined && object.cluster !== null)
-      ? ClusterRequest.fromPartial(object.cluster)
+      ? ClusterRequest.create(object.cluster)
       : undefined;
     message.timeoutMs = object.timeoutMs ?? 0;
     message.discard = object.discard ?? undefined;
@@ -2758,10 +2665,7 @@ export const UpgradeRequest: MessageFns<UpgradeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<UpgradeRequest>): UpgradeRequest {
-    return UpgradeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<UpgradeRequest>): UpgradeRequest {
+  create(object: DeepPartial<UpgradeRequest> = {}): UpgradeRequest {
     const message = createBaseUpgradeRequest();
     message.source = object.source ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
@@ -2799,10 +2703,7 @@ export const SaveBeforeUpgradeRequest: MessageFns<SaveBeforeUpgradeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SaveBeforeUpgradeRequest>): SaveBeforeUpgradeRequest {
-    return SaveBeforeUpgradeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<SaveBeforeUpgradeRequest>): SaveBeforeUpgradeRequest {
+  create(_: DeepPartial<SaveBeforeUpgradeRequest> = {}): SaveBeforeUpgradeRequest {
     const message = createBaseSaveBeforeUpgradeRequest();
     return message;
   },
@@ -2837,10 +2738,7 @@ export const HoldNftablesRequest: MessageFns<HoldNftablesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<HoldNftablesRequest>): HoldNftablesRequest {
-    return HoldNftablesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<HoldNftablesRequest>): HoldNftablesRequest {
+  create(_: DeepPartial<HoldNftablesRequest> = {}): HoldNftablesRequest {
     const message = createBaseHoldNftablesRequest();
     return message;
   },
@@ -2886,10 +2784,7 @@ export const NftablesHold: MessageFns<NftablesHold> = {
     }
   },
 
-  create(base?: DeepPartial<NftablesHold>): NftablesHold {
-    return NftablesHold.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NftablesHold>): NftablesHold {
+  create(object: DeepPartial<NftablesHold> = {}): NftablesHold {
     const message = createBaseNftablesHold();
     message.id = object.id ?? 0;
     return message;
@@ -2925,10 +2820,7 @@ export const ReleaseNftablesReply: MessageFns<ReleaseNftablesReply> = {
     }
   },
 
-  create(base?: DeepPartial<ReleaseNftablesReply>): ReleaseNftablesReply {
-    return ReleaseNftablesReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ReleaseNftablesReply>): ReleaseNftablesReply {
+  create(_: DeepPartial<ReleaseNftablesReply> = {}): ReleaseNftablesReply {
     const message = createBaseReleaseNftablesReply();
     return message;
   },
@@ -2974,10 +2866,7 @@ export const StopRequest: MessageFns<StopRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StopRequest>): StopRequest {
-    return StopRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StopRequest>): StopRequest {
+  create(object: DeepPartial<StopRequest> = {}): StopRequest {
     const message = createBaseStopRequest();
     message.node = object.node ?? "";
     return message;
@@ -3035,10 +2924,7 @@ export const StartRequest: MessageFns<StartRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StartRequest>): StartRequest {
-    return StartRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StartRequest>): StartRequest {
+  create(object: DeepPartial<StartRequest> = {}): StartRequest {
     const message = createBaseStartRequest();
     message.node = object.node ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
@@ -3141,10 +3027,7 @@ export const Progress: MessageFns<Progress> = {
     }
   },
 
-  create(base?: DeepPartial<Progress>): Progress {
-    return Progress.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Progress>): Progress {
+  create(object: DeepPartial<Progress> = {}): Progress {
     const message = createBaseProgress();
     message.step = object.step ?? "";
     message.message = object.message ?? "";
@@ -3185,10 +3068,7 @@ export const StatusRequest: MessageFns<StatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StatusRequest>): StatusRequest {
-    return StatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StatusRequest>): StatusRequest {
+  create(_: DeepPartial<StatusRequest> = {}): StatusRequest {
     const message = createBaseStatusRequest();
     return message;
   },
@@ -3300,10 +3180,7 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     }
   },
 
-  create(base?: DeepPartial<NodeStatus>): NodeStatus {
-    return NodeStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeStatus>): NodeStatus {
+  create(object: DeepPartial<NodeStatus> = {}): NodeStatus {
     const message = createBaseNodeStatus();
     message.name = object.name ?? "";
     message.role = object.role ?? "";
@@ -3422,10 +3299,7 @@ export const Component: MessageFns<Component> = {
     }
   },
 
-  create(base?: DeepPartial<Component>): Component {
-    return Component.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Component>): Component {
+  create(object: DeepPartial<Component> = {}): Component {
     const message = createBaseComponent();
     message.name = object.name ?? "";
     message.component = object.component ?? "";
@@ -3576,16 +3450,13 @@ export const ClusterSummary: MessageFns<ClusterSummary> = {
     }
   },
 
-  create(base?: DeepPartial<ClusterSummary>): ClusterSummary {
-    return ClusterSummary.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClusterSummary>): ClusterSummary {
+  create(object: DeepPartial<ClusterSummary> = {}): ClusterSummary {
     const message = createBaseClusterSummary();
     message.name = object.name ?? "";
     message.runtime = object.runtime ?? "";
     message.failover = object.failover ?? "";
     message.dockerEndpoint = object.dockerEndpoint ?? "";
-    message.flags = object.flags?.map((e) => ComponentFlag.fromPartial(e)) || [];
+    message.flags = object.flags?.map((e) => ComponentFlag.create(e)) || [];
     message.upstream = object.upstream ?? undefined;
     message.servicesPort = object.servicesPort ?? undefined;
     message.registryPort = object.registryPort ?? undefined;
@@ -3656,10 +3527,7 @@ export const ComponentFlag: MessageFns<ComponentFlag> = {
     }
   },
 
-  create(base?: DeepPartial<ComponentFlag>): ComponentFlag {
-    return ComponentFlag.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ComponentFlag>): ComponentFlag {
+  create(object: DeepPartial<ComponentFlag> = {}): ComponentFlag {
     const message = createBaseComponentFlag();
     message.component = object.component ?? "";
     message.name = object.name ?? "";
@@ -3818,22 +3686,19 @@ export const StatusReply: MessageFns<StatusReply> = {
     }
   },
 
-  create(base?: DeepPartial<StatusReply>): StatusReply {
-    return StatusReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StatusReply>): StatusReply {
+  create(object: DeepPartial<StatusReply> = {}): StatusReply {
     const message = createBaseStatusReply();
     message.config = (object.config !== undefined && object.config !== null)
-      ? ClusterSummary.fromPartial(object.config)
+      ? ClusterSummary.create(object.config)
       : undefined;
     message.state = object.state ?? "";
     message.server = object.server ?? "";
-    message.nodes = object.nodes?.map((e) => NodeStatus.fromPartial(e)) || [];
-    message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => NodeStatus.create(e)) || [];
+    message.components = object.components?.map((e) => Component.create(e)) || [];
     message.warnings = object.warnings?.map((e) => e) || [];
     message.failoverShortcuts = object.failoverShortcuts?.map((e) => e) || [];
     message.census = (object.census !== undefined && object.census !== null)
-      ? Census.fromPartial(object.census)
+      ? Census.create(object.census)
       : undefined;
     message.distribution = object.distribution ?? "";
     message.proxyMode = object.proxyMode ?? "";
@@ -3925,12 +3790,9 @@ export const Census: MessageFns<Census> = {
     }
   },
 
-  create(base?: DeepPartial<Census>): Census {
-    return Census.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Census>): Census {
+  create(object: DeepPartial<Census> = {}): Census {
     const message = createBaseCensus();
-    message.groups = object.groups?.map((e) => NodeGroup.fromPartial(e)) || [];
+    message.groups = object.groups?.map((e) => NodeGroup.create(e)) || [];
     message.unhealthyNodes = object.unhealthyNodes?.map((e) => e) || [];
     message.unreadyPods = object.unreadyPods?.map((e) => e) || [];
     message.unreadyPodCount = object.unreadyPodCount ?? 0;
@@ -4023,10 +3885,7 @@ export const NodeGroup: MessageFns<NodeGroup> = {
     }
   },
 
-  create(base?: DeepPartial<NodeGroup>): NodeGroup {
-    return NodeGroup.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeGroup>): NodeGroup {
+  create(object: DeepPartial<NodeGroup> = {}): NodeGroup {
     const message = createBaseNodeGroup();
     message.pool = object.pool ?? "";
     message.zone = object.zone ?? "";
@@ -4088,10 +3947,7 @@ export const RunActionRequest: MessageFns<RunActionRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RunActionRequest>): RunActionRequest {
-    return RunActionRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RunActionRequest>): RunActionRequest {
+  create(object: DeepPartial<RunActionRequest> = {}): RunActionRequest {
     const message = createBaseRunActionRequest();
     message.action = object.action ?? 0;
     message.target = object.target ?? "";
@@ -4161,12 +4017,9 @@ export const RunActionReply: MessageFns<RunActionReply> = {
     }
   },
 
-  create(base?: DeepPartial<RunActionReply>): RunActionReply {
-    return RunActionReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RunActionReply>): RunActionReply {
+  create(object: DeepPartial<RunActionReply> = {}): RunActionReply {
     const message = createBaseRunActionReply();
-    message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
+    message.components = object.components?.map((e) => Component.create(e)) || [];
     message.message = object.message ?? "";
     message.atMs = object.atMs ?? 0;
     return message;
@@ -4369,99 +4222,96 @@ export const Fault: MessageFns<Fault> = {
     }
   },
 
-  create(base?: DeepPartial<Fault>): Fault {
-    return Fault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Fault>): Fault {
+  create(object: DeepPartial<Fault> = {}): Fault {
     const message = createBaseFault();
     switch (object.kind?.$case) {
       case "process": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "process", value: ProcessFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "process", value: ProcessFault.create(object.kind.value) };
         }
         break;
       }
       case "network": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "network", value: NetworkFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "network", value: NetworkFault.create(object.kind.value) };
         }
         break;
       }
       case "etcd": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "etcd", value: EtcdFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "etcd", value: EtcdFault.create(object.kind.value) };
         }
         break;
       }
       case "container": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "container", value: ContainerFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "container", value: ContainerFault.create(object.kind.value) };
         }
         break;
       }
       case "http": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "http", value: HttpFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "http", value: HttpFault.create(object.kind.value) };
         }
         break;
       }
       case "dns": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "dns", value: DnsFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "dns", value: DnsFault.create(object.kind.value) };
         }
         break;
       }
       case "stress": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "stress", value: StressFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "stress", value: StressFault.create(object.kind.value) };
         }
         break;
       }
       case "certificate": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "certificate", value: CertificateFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "certificate", value: CertificateFault.create(object.kind.value) };
         }
         break;
       }
       case "restart": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "restart", value: RestartFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "restart", value: RestartFault.create(object.kind.value) };
         }
         break;
       }
       case "staleReads": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "staleReads", value: StaleReadsFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "staleReads", value: StaleReadsFault.create(object.kind.value) };
         }
         break;
       }
       case "clock": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "clock", value: ClockFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "clock", value: ClockFault.create(object.kind.value) };
         }
         break;
       }
       case "cloud": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "cloud", value: CloudFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "cloud", value: CloudFault.create(object.kind.value) };
         }
         break;
       }
       case "power": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "power", value: PowerFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "power", value: PowerFault.create(object.kind.value) };
         }
         break;
       }
       case "volume": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "volume", value: VolumeFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "volume", value: VolumeFault.create(object.kind.value) };
         }
         break;
       }
       case "cordon": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "cordon", value: CordonFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "cordon", value: CordonFault.create(object.kind.value) };
         }
         break;
       }
@@ -4510,10 +4360,7 @@ export const CordonFault: MessageFns<CordonFault> = {
     }
   },
 
-  create(base?: DeepPartial<CordonFault>): CordonFault {
-    return CordonFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CordonFault>): CordonFault {
+  create(object: DeepPartial<CordonFault> = {}): CordonFault {
     const message = createBaseCordonFault();
     message.node = object.node ?? "";
     return message;
@@ -4571,10 +4418,7 @@ export const PowerFault: MessageFns<PowerFault> = {
     }
   },
 
-  create(base?: DeepPartial<PowerFault>): PowerFault {
-    return PowerFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PowerFault>): PowerFault {
+  create(object: DeepPartial<PowerFault> = {}): PowerFault {
     const message = createBasePowerFault();
     message.nodes = object.nodes?.map((e) => e) || [];
     message.zone = object.zone ?? undefined;
@@ -4644,10 +4488,7 @@ export const CloudFault: MessageFns<CloudFault> = {
     }
   },
 
-  create(base?: DeepPartial<CloudFault>): CloudFault {
-    return CloudFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CloudFault>): CloudFault {
+  create(object: DeepPartial<CloudFault> = {}): CloudFault {
     const message = createBaseCloudFault();
     message.kind = object.kind ?? 0;
     message.requestsPerMinute = object.requestsPerMinute ?? 0;
@@ -4696,10 +4537,7 @@ export const StaleReadsFault: MessageFns<StaleReadsFault> = {
     }
   },
 
-  create(base?: DeepPartial<StaleReadsFault>): StaleReadsFault {
-    return StaleReadsFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StaleReadsFault>): StaleReadsFault {
+  create(object: DeepPartial<StaleReadsFault> = {}): StaleReadsFault {
     const message = createBaseStaleReadsFault();
     message.node = object.node ?? "";
     return message;
@@ -4746,10 +4584,7 @@ export const RestartFault: MessageFns<RestartFault> = {
     }
   },
 
-  create(base?: DeepPartial<RestartFault>): RestartFault {
-    return RestartFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RestartFault>): RestartFault {
+  create(object: DeepPartial<RestartFault> = {}): RestartFault {
     const message = createBaseRestartFault();
     message.node = object.node ?? "";
     return message;
@@ -4840,10 +4675,7 @@ export const ContainerFault: MessageFns<ContainerFault> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerFault>): ContainerFault {
-    return ContainerFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerFault>): ContainerFault {
+  create(object: DeepPartial<ContainerFault> = {}): ContainerFault {
     const message = createBaseContainerFault();
     message.node = object.node ?? "";
     message.podUid = object.podUid ?? "";
@@ -4905,10 +4737,7 @@ export const ProcessFault: MessageFns<ProcessFault> = {
     }
   },
 
-  create(base?: DeepPartial<ProcessFault>): ProcessFault {
-    return ProcessFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ProcessFault>): ProcessFault {
+  create(object: DeepPartial<ProcessFault> = {}): ProcessFault {
     const message = createBaseProcessFault();
     message.target = object.target ?? "";
     message.state = object.state ?? 0;
@@ -5022,19 +4851,16 @@ export const NetworkFault: MessageFns<NetworkFault> = {
     }
   },
 
-  create(base?: DeepPartial<NetworkFault>): NetworkFault {
-    return NetworkFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NetworkFault>): NetworkFault {
+  create(object: DeepPartial<NetworkFault> = {}): NetworkFault {
     const message = createBaseNetworkFault();
-    message.flows = object.flows?.map((e) => Flow.fromPartial(e)) || [];
+    message.flows = object.flows?.map((e) => Flow.create(e)) || [];
     message.lossPermille = object.lossPermille ?? 0;
     message.rateBytes = object.rateBytes ?? 0;
     message.delayMs = object.delayMs ?? 0;
     message.jitterMs = object.jitterMs ?? 0;
-    message.podFlows = object.podFlows?.map((e) => PodFlow.fromPartial(e)) || [];
+    message.podFlows = object.podFlows?.map((e) => PodFlow.create(e)) || [];
     message.packets = (object.packets !== undefined && object.packets !== null)
-      ? PacketFaults.fromPartial(object.packets)
+      ? PacketFaults.create(object.packets)
       : undefined;
     return message;
   },
@@ -5226,10 +5052,7 @@ export const PacketFaults: MessageFns<PacketFaults> = {
     }
   },
 
-  create(base?: DeepPartial<PacketFaults>): PacketFaults {
-    return PacketFaults.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PacketFaults>): PacketFaults {
+  create(object: DeepPartial<PacketFaults> = {}): PacketFaults {
     const message = createBasePacketFaults();
     message.duplicatePermille = object.duplicatePermille ?? 0;
     message.corruptPermille = object.corruptPermille ?? 0;
@@ -5349,10 +5172,7 @@ export const Flow: MessageFns<Flow> = {
     }
   },
 
-  create(base?: DeepPartial<Flow>): Flow {
-    return Flow.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Flow>): Flow {
+  create(object: DeepPartial<Flow> = {}): Flow {
     const message = createBaseFlow();
     message.from = object.from ?? "";
     message.to = object.to ?? "";
@@ -5449,12 +5269,9 @@ export const PodFlow: MessageFns<PodFlow> = {
     }
   },
 
-  create(base?: DeepPartial<PodFlow>): PodFlow {
-    return PodFlow.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodFlow>): PodFlow {
+  create(object: DeepPartial<PodFlow> = {}): PodFlow {
     const message = createBasePodFlow();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.incoming = object.incoming ?? false;
     message.addresses = object.addresses?.map((e) => e) || [];
     message.ports = object.ports?.map((e) => e) || [];
@@ -5513,10 +5330,7 @@ export const PodRef: MessageFns<PodRef> = {
     }
   },
 
-  create(base?: DeepPartial<PodRef>): PodRef {
-    return PodRef.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodRef>): PodRef {
+  create(object: DeepPartial<PodRef> = {}): PodRef {
     const message = createBasePodRef();
     message.node = object.node ?? "";
     message.uid = object.uid ?? "";
@@ -5716,12 +5530,9 @@ export const HttpFault: MessageFns<HttpFault> = {
     }
   },
 
-  create(base?: DeepPartial<HttpFault>): HttpFault {
-    return HttpFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HttpFault>): HttpFault {
+  create(object: DeepPartial<HttpFault> = {}): HttpFault {
     const message = createBaseHttpFault();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.port = object.port ?? 0;
     message.responses = object.responses ?? false;
     message.path = object.path ?? "";
@@ -5748,12 +5559,12 @@ export const HttpFault: MessageFns<HttpFault> = {
     message.abort = object.abort ?? false;
     message.delayMs = object.delayMs ?? 0;
     message.replace = (object.replace !== undefined && object.replace !== null)
-      ? HttpChange.fromPartial(object.replace)
+      ? HttpChange.create(object.replace)
       : undefined;
     message.patch = (object.patch !== undefined && object.patch !== null)
-      ? HttpChange.fromPartial(object.patch)
+      ? HttpChange.create(object.patch)
       : undefined;
-    message.tls = (object.tls !== undefined && object.tls !== null) ? TlsSecret.fromPartial(object.tls) : undefined;
+    message.tls = (object.tls !== undefined && object.tls !== null) ? TlsSecret.create(object.tls) : undefined;
     return message;
   },
 };
@@ -5809,10 +5620,7 @@ export const HttpFault_RequestHeadersEntry: MessageFns<HttpFault_RequestHeadersE
     }
   },
 
-  create(base?: DeepPartial<HttpFault_RequestHeadersEntry>): HttpFault_RequestHeadersEntry {
-    return HttpFault_RequestHeadersEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HttpFault_RequestHeadersEntry>): HttpFault_RequestHeadersEntry {
+  create(object: DeepPartial<HttpFault_RequestHeadersEntry> = {}): HttpFault_RequestHeadersEntry {
     const message = createBaseHttpFault_RequestHeadersEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5871,10 +5679,7 @@ export const HttpFault_ResponseHeadersEntry: MessageFns<HttpFault_ResponseHeader
     }
   },
 
-  create(base?: DeepPartial<HttpFault_ResponseHeadersEntry>): HttpFault_ResponseHeadersEntry {
-    return HttpFault_ResponseHeadersEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HttpFault_ResponseHeadersEntry>): HttpFault_ResponseHeadersEntry {
+  create(object: DeepPartial<HttpFault_ResponseHeadersEntry> = {}): HttpFault_ResponseHeadersEntry {
     const message = createBaseHttpFault_ResponseHeadersEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -5966,10 +5771,7 @@ export const TlsSecret: MessageFns<TlsSecret> = {
     }
   },
 
-  create(base?: DeepPartial<TlsSecret>): TlsSecret {
-    return TlsSecret.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TlsSecret>): TlsSecret {
+  create(object: DeepPartial<TlsSecret> = {}): TlsSecret {
     const message = createBaseTlsSecret();
     message.namespace = object.namespace ?? "";
     message.name = object.name ?? "";
@@ -6086,18 +5888,15 @@ export const HttpChange: MessageFns<HttpChange> = {
     }
   },
 
-  create(base?: DeepPartial<HttpChange>): HttpChange {
-    return HttpChange.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HttpChange>): HttpChange {
+  create(object: DeepPartial<HttpChange> = {}): HttpChange {
     const message = createBaseHttpChange();
     message.path = object.path ?? "";
     message.method = object.method ?? "";
     message.code = object.code ?? 0;
     message.body = object.body ?? "";
     message.hasBody = object.hasBody ?? false;
-    message.queries = object.queries?.map((e) => NameValue.fromPartial(e)) || [];
-    message.headers = object.headers?.map((e) => NameValue.fromPartial(e)) || [];
+    message.queries = object.queries?.map((e) => NameValue.create(e)) || [];
+    message.headers = object.headers?.map((e) => NameValue.create(e)) || [];
     return message;
   },
 };
@@ -6153,10 +5952,7 @@ export const NameValue: MessageFns<NameValue> = {
     }
   },
 
-  create(base?: DeepPartial<NameValue>): NameValue {
-    return NameValue.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NameValue>): NameValue {
+  create(object: DeepPartial<NameValue> = {}): NameValue {
     const message = createBaseNameValue();
     message.name = object.name ?? "";
     message.value = object.value ?? "";
@@ -6226,12 +6022,9 @@ export const DnsFault: MessageFns<DnsFault> = {
     }
   },
 
-  create(base?: DeepPartial<DnsFault>): DnsFault {
-    return DnsFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DnsFault>): DnsFault {
+  create(object: DeepPartial<DnsFault> = {}): DnsFault {
     const message = createBaseDnsFault();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.random = object.random ?? false;
     message.patterns = object.patterns?.map((e) => e) || [];
     return message;
@@ -6376,13 +6169,10 @@ export const StressFault: MessageFns<StressFault> = {
     }
   },
 
-  create(base?: DeepPartial<StressFault>): StressFault {
-    return StressFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StressFault>): StressFault {
+  create(object: DeepPartial<StressFault> = {}): StressFault {
     const message = createBaseStressFault();
     message.target = object.target ?? "";
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.containers = object.containers?.map((e) => e) || [];
     message.cpuWorkers = object.cpuWorkers ?? 0;
     message.cpuLoadPercent = object.cpuLoadPercent ?? 0;
@@ -6467,13 +6257,10 @@ export const ClockFault: MessageFns<ClockFault> = {
     }
   },
 
-  create(base?: DeepPartial<ClockFault>): ClockFault {
-    return ClockFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClockFault>): ClockFault {
+  create(object: DeepPartial<ClockFault> = {}): ClockFault {
     const message = createBaseClockFault();
     message.target = object.target ?? "";
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.containers = object.containers?.map((e) => e) || [];
     message.offsetMs = object.offsetMs ?? 0;
     return message;
@@ -6588,10 +6375,7 @@ export const VolumeFault: MessageFns<VolumeFault> = {
     }
   },
 
-  create(base?: DeepPartial<VolumeFault>): VolumeFault {
-    return VolumeFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VolumeFault>): VolumeFault {
+  create(object: DeepPartial<VolumeFault> = {}): VolumeFault {
     const message = createBaseVolumeFault();
     message.node = object.node ?? "";
     message.namespace = object.namespace ?? "";
@@ -6601,13 +6385,13 @@ export const VolumeFault: MessageFns<VolumeFault> = {
     switch (object.kind?.$case) {
       case "io": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "io", value: IoRule.fromPartial(object.kind.value) };
+          message.kind = { $case: "io", value: IoRule.create(object.kind.value) };
         }
         break;
       }
       case "damage": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "damage", value: FileDamage.fromPartial(object.kind.value) };
+          message.kind = { $case: "damage", value: FileDamage.create(object.kind.value) };
         }
         break;
       }
@@ -6735,10 +6519,7 @@ export const IoRule: MessageFns<IoRule> = {
     }
   },
 
-  create(base?: DeepPartial<IoRule>): IoRule {
-    return IoRule.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<IoRule>): IoRule {
+  create(object: DeepPartial<IoRule> = {}): IoRule {
     const message = createBaseIoRule();
     message.path = object.path ?? "";
     message.methods = object.methods?.map((e) => e) || [];
@@ -6758,13 +6539,13 @@ export const IoRule: MessageFns<IoRule> = {
       }
       case "attributes": {
         if (object.action?.value !== undefined && object.action?.value !== null) {
-          message.action = { $case: "attributes", value: AttributeOverride.fromPartial(object.action.value) };
+          message.action = { $case: "attributes", value: AttributeOverride.create(object.action.value) };
         }
         break;
       }
       case "mistake": {
         if (object.action?.value !== undefined && object.action?.value !== null) {
-          message.action = { $case: "mistake", value: IoMistake.fromPartial(object.action.value) };
+          message.action = { $case: "mistake", value: IoMistake.create(object.action.value) };
         }
         break;
       }
@@ -6836,10 +6617,7 @@ export const AttributeOverride: MessageFns<AttributeOverride> = {
     }
   },
 
-  create(base?: DeepPartial<AttributeOverride>): AttributeOverride {
-    return AttributeOverride.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AttributeOverride>): AttributeOverride {
+  create(object: DeepPartial<AttributeOverride> = {}): AttributeOverride {
     const message = createBaseAttributeOverride();
     message.numbers = (globalThis.Object.entries(object.numbers ?? {}) as [string, number][]).reduce(
       (acc: { [key: string]: number }, [key, value]: [string, number]) => {
@@ -6853,7 +6631,7 @@ export const AttributeOverride: MessageFns<AttributeOverride> = {
     message.times = (globalThis.Object.entries(object.times ?? {}) as [string, Timespec][]).reduce(
       (acc: { [key: string]: Timespec }, [key, value]: [string, Timespec]) => {
         if (value !== undefined) {
-          acc[key] = Timespec.fromPartial(value);
+          acc[key] = Timespec.create(value);
         }
         return acc;
       },
@@ -6914,10 +6692,7 @@ export const AttributeOverride_NumbersEntry: MessageFns<AttributeOverride_Number
     }
   },
 
-  create(base?: DeepPartial<AttributeOverride_NumbersEntry>): AttributeOverride_NumbersEntry {
-    return AttributeOverride_NumbersEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AttributeOverride_NumbersEntry>): AttributeOverride_NumbersEntry {
+  create(object: DeepPartial<AttributeOverride_NumbersEntry> = {}): AttributeOverride_NumbersEntry {
     const message = createBaseAttributeOverride_NumbersEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? 0;
@@ -6976,14 +6751,11 @@ export const AttributeOverride_TimesEntry: MessageFns<AttributeOverride_TimesEnt
     }
   },
 
-  create(base?: DeepPartial<AttributeOverride_TimesEntry>): AttributeOverride_TimesEntry {
-    return AttributeOverride_TimesEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AttributeOverride_TimesEntry>): AttributeOverride_TimesEntry {
+  create(object: DeepPartial<AttributeOverride_TimesEntry> = {}): AttributeOverride_TimesEntry {
     const message = createBaseAttributeOverride_TimesEntry();
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null)
-      ? Timespec.fromPartial(object.value)
+      ? Timespec.create(object.value)
       : undefined;
     return message;
   },
@@ -7040,10 +6812,7 @@ export const Timespec: MessageFns<Timespec> = {
     }
   },
 
-  create(base?: DeepPartial<Timespec>): Timespec {
-    return Timespec.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Timespec>): Timespec {
+  create(object: DeepPartial<Timespec> = {}): Timespec {
     const message = createBaseTimespec();
     message.sec = object.sec ?? 0;
     message.nsec = object.nsec ?? 0;
@@ -7113,10 +6882,7 @@ export const IoMistake: MessageFns<IoMistake> = {
     }
   },
 
-  create(base?: DeepPartial<IoMistake>): IoMistake {
-    return IoMistake.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<IoMistake>): IoMistake {
+  create(object: DeepPartial<IoMistake> = {}): IoMistake {
     const message = createBaseIoMistake();
     message.random = object.random ?? false;
     message.maxOccurrences = object.maxOccurrences ?? 0;
@@ -7209,10 +6975,7 @@ export const FileDamage: MessageFns<FileDamage> = {
     }
   },
 
-  create(base?: DeepPartial<FileDamage>): FileDamage {
-    return FileDamage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FileDamage>): FileDamage {
+  create(object: DeepPartial<FileDamage> = {}): FileDamage {
     const message = createBaseFileDamage();
     message.path = object.path ?? "";
     message.percent = object.percent ?? 0;
@@ -7274,10 +7037,7 @@ export const CertificateFault: MessageFns<CertificateFault> = {
     }
   },
 
-  create(base?: DeepPartial<CertificateFault>): CertificateFault {
-    return CertificateFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CertificateFault>): CertificateFault {
+  create(object: DeepPartial<CertificateFault> = {}): CertificateFault {
     const message = createBaseCertificateFault();
     message.node = object.node ?? "";
     message.component = object.component ?? "";
@@ -7336,14 +7096,11 @@ export const EtcdFault: MessageFns<EtcdFault> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdFault>): EtcdFault {
-    return EtcdFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<EtcdFault>): EtcdFault {
+  create(object: DeepPartial<EtcdFault> = {}): EtcdFault {
     const message = createBaseEtcdFault();
     message.node = object.node ?? "";
     message.faults = (object.faults !== undefined && object.faults !== null)
-      ? FaultSet.fromPartial(object.faults)
+      ? FaultSet.create(object.faults)
       : undefined;
     return message;
   },
@@ -7422,12 +7179,9 @@ export const InjectRequest: MessageFns<InjectRequest> = {
     }
   },
 
-  create(base?: DeepPartial<InjectRequest>): InjectRequest {
-    return InjectRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<InjectRequest>): InjectRequest {
+  create(object: DeepPartial<InjectRequest> = {}): InjectRequest {
     const message = createBaseInjectRequest();
-    message.fault = (object.fault !== undefined && object.fault !== null) ? Fault.fromPartial(object.fault) : undefined;
+    message.fault = (object.fault !== undefined && object.fault !== null) ? Fault.create(object.fault) : undefined;
     message.owner = object.owner ?? "";
     message.leaseMs = object.leaseMs ?? 0;
     message.interactive = object.interactive ?? undefined;
@@ -7541,13 +7295,10 @@ export const ActiveFault: MessageFns<ActiveFault> = {
     }
   },
 
-  create(base?: DeepPartial<ActiveFault>): ActiveFault {
-    return ActiveFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ActiveFault>): ActiveFault {
+  create(object: DeepPartial<ActiveFault> = {}): ActiveFault {
     const message = createBaseActiveFault();
     message.id = object.id ?? "";
-    message.fault = (object.fault !== undefined && object.fault !== null) ? Fault.fromPartial(object.fault) : undefined;
+    message.fault = (object.fault !== undefined && object.fault !== null) ? Fault.create(object.fault) : undefined;
     message.owner = object.owner ?? "";
     message.sinceMs = object.sinceMs ?? 0;
     message.expiresMs = object.expiresMs ?? 0;
@@ -7597,12 +7348,9 @@ export const ActiveFaults: MessageFns<ActiveFaults> = {
     }
   },
 
-  create(base?: DeepPartial<ActiveFaults>): ActiveFaults {
-    return ActiveFaults.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ActiveFaults>): ActiveFaults {
+  create(object: DeepPartial<ActiveFaults> = {}): ActiveFaults {
     const message = createBaseActiveFaults();
-    message.faults = object.faults?.map((e) => ActiveFault.fromPartial(e)) || [];
+    message.faults = object.faults?.map((e) => ActiveFault.create(e)) || [];
     return message;
   },
 };
@@ -7658,10 +7406,7 @@ export const RenewRequest: MessageFns<RenewRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RenewRequest>): RenewRequest {
-    return RenewRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RenewRequest>): RenewRequest {
+  create(object: DeepPartial<RenewRequest> = {}): RenewRequest {
     const message = createBaseRenewRequest();
     message.ids = object.ids?.map((e) => e) || [];
     message.leaseMs = object.leaseMs ?? 0;
@@ -7709,10 +7454,7 @@ export const HealRequest: MessageFns<HealRequest> = {
     }
   },
 
-  create(base?: DeepPartial<HealRequest>): HealRequest {
-    return HealRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HealRequest>): HealRequest {
+  create(object: DeepPartial<HealRequest> = {}): HealRequest {
     const message = createBaseHealRequest();
     message.ids = object.ids?.map((e) => e) || [];
     return message;
@@ -7781,12 +7523,9 @@ export const HealReply: MessageFns<HealReply> = {
     }
   },
 
-  create(base?: DeepPartial<HealReply>): HealReply {
-    return HealReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HealReply>): HealReply {
+  create(object: DeepPartial<HealReply> = {}): HealReply {
     const message = createBaseHealReply();
-    message.faults = object.faults?.map((e) => ActiveFault.fromPartial(e)) || [];
+    message.faults = object.faults?.map((e) => ActiveFault.create(e)) || [];
     message.causes = object.causes?.map((e) => e) || [];
     message.problems = object.problems?.map((e) => e) || [];
     return message;
@@ -7822,10 +7561,7 @@ export const ListFaultsRequest: MessageFns<ListFaultsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListFaultsRequest>): ListFaultsRequest {
-    return ListFaultsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListFaultsRequest>): ListFaultsRequest {
+  create(_: DeepPartial<ListFaultsRequest> = {}): ListFaultsRequest {
     const message = createBaseListFaultsRequest();
     return message;
   },
@@ -7860,10 +7596,7 @@ export const PrepareFaultsRequest: MessageFns<PrepareFaultsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PrepareFaultsRequest>): PrepareFaultsRequest {
-    return PrepareFaultsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<PrepareFaultsRequest>): PrepareFaultsRequest {
+  create(_: DeepPartial<PrepareFaultsRequest> = {}): PrepareFaultsRequest {
     const message = createBasePrepareFaultsRequest();
     return message;
   },
@@ -7898,10 +7631,7 @@ export const PrepareFaultsReply: MessageFns<PrepareFaultsReply> = {
     }
   },
 
-  create(base?: DeepPartial<PrepareFaultsReply>): PrepareFaultsReply {
-    return PrepareFaultsReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<PrepareFaultsReply>): PrepareFaultsReply {
+  create(_: DeepPartial<PrepareFaultsReply> = {}): PrepareFaultsReply {
     const message = createBasePrepareFaultsReply();
     return message;
   },
@@ -7936,10 +7666,7 @@ export const InstallChaosRequest: MessageFns<InstallChaosRequest> = {
     }
   },
 
-  create(base?: DeepPartial<InstallChaosRequest>): InstallChaosRequest {
-    return InstallChaosRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<InstallChaosRequest>): InstallChaosRequest {
+  create(_: DeepPartial<InstallChaosRequest> = {}): InstallChaosRequest {
     const message = createBaseInstallChaosRequest();
     return message;
   },
@@ -7974,10 +7701,7 @@ export const InstallChaosReply: MessageFns<InstallChaosReply> = {
     }
   },
 
-  create(base?: DeepPartial<InstallChaosReply>): InstallChaosReply {
-    return InstallChaosReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<InstallChaosReply>): InstallChaosReply {
+  create(_: DeepPartial<InstallChaosReply> = {}): InstallChaosReply {
     const message = createBaseInstallChaosReply();
     return message;
   },
@@ -8023,10 +7747,7 @@ export const LeaderRequest: MessageFns<LeaderRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaderRequest>): LeaderRequest {
-    return LeaderRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaderRequest>): LeaderRequest {
+  create(object: DeepPartial<LeaderRequest> = {}): LeaderRequest {
     const message = createBaseLeaderRequest();
     message.component = object.component ?? "";
     return message;
@@ -8073,10 +7794,7 @@ export const LeaderReply: MessageFns<LeaderReply> = {
     }
   },
 
-  create(base?: DeepPartial<LeaderReply>): LeaderReply {
-    return LeaderReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaderReply>): LeaderReply {
+  create(object: DeepPartial<LeaderReply> = {}): LeaderReply {
     const message = createBaseLeaderReply();
     message.identity = object.identity ?? "";
     return message;
@@ -8123,10 +7841,7 @@ export const OpenTunnelRequest: MessageFns<OpenTunnelRequest> = {
     }
   },
 
-  create(base?: DeepPartial<OpenTunnelRequest>): OpenTunnelRequest {
-    return OpenTunnelRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<OpenTunnelRequest>): OpenTunnelRequest {
+  create(object: DeepPartial<OpenTunnelRequest> = {}): OpenTunnelRequest {
     const message = createBaseOpenTunnelRequest();
     message.address = object.address ?? "";
     return message;
@@ -8173,10 +7888,7 @@ export const OpenTunnelReply: MessageFns<OpenTunnelReply> = {
     }
   },
 
-  create(base?: DeepPartial<OpenTunnelReply>): OpenTunnelReply {
-    return OpenTunnelReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<OpenTunnelReply>): OpenTunnelReply {
+  create(object: DeepPartial<OpenTunnelReply> = {}): OpenTunnelReply {
     const message = createBaseOpenTunnelReply();
     message.socket = object.socket ?? "";
     return message;
@@ -8212,10 +7924,7 @@ export const EtcdAccessRequest: MessageFns<EtcdAccessRequest> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdAccessRequest>): EtcdAccessRequest {
-    return EtcdAccessRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<EtcdAccessRequest>): EtcdAccessRequest {
+  create(_: DeepPartial<EtcdAccessRequest> = {}): EtcdAccessRequest {
     const message = createBaseEtcdAccessRequest();
     return message;
   },
@@ -8272,10 +7981,7 @@ export const EtcdMember: MessageFns<EtcdMember> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdMember>): EtcdMember {
-    return EtcdMember.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<EtcdMember>): EtcdMember {
+  create(object: DeepPartial<EtcdMember> = {}): EtcdMember {
     const message = createBaseEtcdMember();
     message.node = object.node ?? "";
     message.address = object.address ?? "";
@@ -8356,12 +8062,9 @@ export const EtcdAccessReply: MessageFns<EtcdAccessReply> = {
     }
   },
 
-  create(base?: DeepPartial<EtcdAccessReply>): EtcdAccessReply {
-    return EtcdAccessReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<EtcdAccessReply>): EtcdAccessReply {
+  create(object: DeepPartial<EtcdAccessReply> = {}): EtcdAccessReply {
     const message = createBaseEtcdAccessReply();
-    message.members = object.members?.map((e) => EtcdMember.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => EtcdMember.create(e)) || [];
     message.ca = object.ca ?? "";
     message.cert = object.cert ?? "";
     message.key = object.key ?? "";
@@ -8398,10 +8101,7 @@ export const KubeconfigRequest: MessageFns<KubeconfigRequest> = {
     }
   },
 
-  create(base?: DeepPartial<KubeconfigRequest>): KubeconfigRequest {
-    return KubeconfigRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<KubeconfigRequest>): KubeconfigRequest {
+  create(_: DeepPartial<KubeconfigRequest> = {}): KubeconfigRequest {
     const message = createBaseKubeconfigRequest();
     return message;
   },
@@ -8469,10 +8169,7 @@ export const KubeconfigReply: MessageFns<KubeconfigReply> = {
     }
   },
 
-  create(base?: DeepPartial<KubeconfigReply>): KubeconfigReply {
-    return KubeconfigReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<KubeconfigReply>): KubeconfigReply {
+  create(object: DeepPartial<KubeconfigReply> = {}): KubeconfigReply {
     const message = createBaseKubeconfigReply();
     message.yaml = object.yaml ?? "";
     message.context = object.context ?? "";
@@ -8554,10 +8251,7 @@ export const LogsRequest: MessageFns<LogsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LogsRequest>): LogsRequest {
-    return LogsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LogsRequest>): LogsRequest {
+  create(object: DeepPartial<LogsRequest> = {}): LogsRequest {
     const message = createBaseLogsRequest();
     message.target = object.target ?? "";
     message.follow = object.follow ?? false;
@@ -8607,10 +8301,7 @@ export const LogsReply: MessageFns<LogsReply> = {
     }
   },
 
-  create(base?: DeepPartial<LogsReply>): LogsReply {
-    return LogsReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LogsReply>): LogsReply {
+  create(object: DeepPartial<LogsReply> = {}): LogsReply {
     const message = createBaseLogsReply();
     message.data = object.data ?? Buffer.alloc(0);
     return message;
@@ -8657,10 +8348,7 @@ export const DashboardRequest: MessageFns<DashboardRequest> = {
     }
   },
 
-  create(base?: DeepPartial<DashboardRequest>): DashboardRequest {
-    return DashboardRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DashboardRequest>): DashboardRequest {
+  create(object: DeepPartial<DashboardRequest> = {}): DashboardRequest {
     const message = createBaseDashboardRequest();
     message.once = object.once ?? false;
     return message;
@@ -8718,10 +8406,7 @@ export const DashboardReply: MessageFns<DashboardReply> = {
     }
   },
 
-  create(base?: DeepPartial<DashboardReply>): DashboardReply {
-    return DashboardReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DashboardReply>): DashboardReply {
+  create(object: DeepPartial<DashboardReply> = {}): DashboardReply {
     const message = createBaseDashboardReply();
     message.url = object.url ?? "";
     message.servicesUrl = object.servicesUrl ?? "";
@@ -8769,10 +8454,7 @@ export const NodeShellRequest: MessageFns<NodeShellRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeShellRequest>): NodeShellRequest {
-    return NodeShellRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeShellRequest>): NodeShellRequest {
+  create(object: DeepPartial<NodeShellRequest> = {}): NodeShellRequest {
     const message = createBaseNodeShellRequest();
     message.node = object.node ?? "";
     return message;
@@ -8830,10 +8512,7 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
     }
   },
 
-  create(base?: DeepPartial<NodeShellReply>): NodeShellReply {
-    return NodeShellReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeShellReply>): NodeShellReply {
+  create(object: DeepPartial<NodeShellReply> = {}): NodeShellReply {
     const message = createBaseNodeShellReply();
     message.agentSocket = object.agentSocket ?? "";
     message.etcdctlArgv = object.etcdctlArgv?.map((e) => e) || [];
@@ -8881,12 +8560,9 @@ export const ListeningRequest: MessageFns<ListeningRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListeningRequest>): ListeningRequest {
-    return ListeningRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListeningRequest>): ListeningRequest {
+  create(object: DeepPartial<ListeningRequest> = {}): ListeningRequest {
     const message = createBaseListeningRequest();
-    message.pods = object.pods?.map((e) => PodRef.fromPartial(e)) || [];
+    message.pods = object.pods?.map((e) => PodRef.create(e)) || [];
     return message;
   },
 };
@@ -8931,12 +8607,9 @@ export const ListeningReply: MessageFns<ListeningReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListeningReply>): ListeningReply {
-    return ListeningReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListeningReply>): ListeningReply {
+  create(object: DeepPartial<ListeningReply> = {}): ListeningReply {
     const message = createBaseListeningReply();
-    message.pods = object.pods?.map((e) => ListeningPod.fromPartial(e)) || [];
+    message.pods = object.pods?.map((e) => ListeningPod.create(e)) || [];
     return message;
   },
 };
@@ -8992,13 +8665,10 @@ export const ListeningPod: MessageFns<ListeningPod> = {
     }
   },
 
-  create(base?: DeepPartial<ListeningPod>): ListeningPod {
-    return ListeningPod.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListeningPod>): ListeningPod {
+  create(object: DeepPartial<ListeningPod> = {}): ListeningPod {
     const message = createBaseListeningPod();
     message.uid = object.uid ?? "";
-    message.ports = object.ports?.map((e) => ListeningPort.fromPartial(e)) || [];
+    message.ports = object.ports?.map((e) => ListeningPort.create(e)) || [];
     return message;
   },
 };
@@ -9054,10 +8724,7 @@ export const ListeningPort: MessageFns<ListeningPort> = {
     }
   },
 
-  create(base?: DeepPartial<ListeningPort>): ListeningPort {
-    return ListeningPort.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListeningPort>): ListeningPort {
+  create(object: DeepPartial<ListeningPort> = {}): ListeningPort {
     const message = createBaseListeningPort();
     message.port = object.port ?? 0;
     message.loopbackOnly = object.loopbackOnly ?? false;
@@ -9138,12 +8805,9 @@ export const ExecInPodRequest: MessageFns<ExecInPodRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ExecInPodRequest>): ExecInPodRequest {
-    return ExecInPodRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecInPodRequest>): ExecInPodRequest {
+  create(object: DeepPartial<ExecInPodRequest> = {}): ExecInPodRequest {
     const message = createBaseExecInPodRequest();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.create(object.pod) : undefined;
     message.container = object.container ?? "";
     message.command = object.command?.map((e) => e) || [];
     message.timeoutMs = object.timeoutMs ?? 0;
@@ -9202,10 +8866,7 @@ export const ExecInPodReply: MessageFns<ExecInPodReply> = {
     }
   },
 
-  create(base?: DeepPartial<ExecInPodReply>): ExecInPodReply {
-    return ExecInPodReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecInPodReply>): ExecInPodReply {
+  create(object: DeepPartial<ExecInPodReply> = {}): ExecInPodReply {
     const message = createBaseExecInPodReply();
     message.exitCode = object.exitCode ?? 0;
     message.output = object.output ?? "";
@@ -9275,10 +8936,7 @@ export const ServiceUrlRequest: MessageFns<ServiceUrlRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ServiceUrlRequest>): ServiceUrlRequest {
-    return ServiceUrlRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ServiceUrlRequest>): ServiceUrlRequest {
+  create(object: DeepPartial<ServiceUrlRequest> = {}): ServiceUrlRequest {
     const message = createBaseServiceUrlRequest();
     message.namespace = object.namespace ?? "";
     message.name = object.name ?? "";
@@ -9327,10 +8985,7 @@ export const ServiceUrlReply: MessageFns<ServiceUrlReply> = {
     }
   },
 
-  create(base?: DeepPartial<ServiceUrlReply>): ServiceUrlReply {
-    return ServiceUrlReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ServiceUrlReply>): ServiceUrlReply {
+  create(object: DeepPartial<ServiceUrlReply> = {}): ServiceUrlReply {
     const message = createBaseServiceUrlReply();
     message.urls = object.urls?.map((e) => e) || [];
     return message;
@@ -9468,10 +9123,7 @@ export const Image: MessageFns<Image> = {
     }
   },
 
-  create(base?: DeepPartial<Image>): Image {
-    return Image.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Image>): Image {
+  create(object: DeepPartial<Image> = {}): Image {
     const message = createBaseImage();
     message.name = object.name ?? "";
     message.rootfs = object.rootfs ?? "";
@@ -9545,10 +9197,7 @@ export const Image_EnvEntry: MessageFns<Image_EnvEntry> = {
     }
   },
 
-  create(base?: DeepPartial<Image_EnvEntry>): Image_EnvEntry {
-    return Image_EnvEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Image_EnvEntry>): Image_EnvEntry {
+  create(object: DeepPartial<Image_EnvEntry> = {}): Image_EnvEntry {
     const message = createBaseImage_EnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -9607,12 +9256,9 @@ export const AddImageRequest: MessageFns<AddImageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AddImageRequest>): AddImageRequest {
-    return AddImageRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<AddImageRequest>): AddImageRequest {
+  create(object: DeepPartial<AddImageRequest> = {}): AddImageRequest {
     const message = createBaseAddImageRequest();
-    message.image = (object.image !== undefined && object.image !== null) ? Image.fromPartial(object.image) : undefined;
+    message.image = (object.image !== undefined && object.image !== null) ? Image.create(object.image) : undefined;
     message.path = object.path ?? "";
     return message;
   },
@@ -9647,10 +9293,7 @@ export const ListImagesRequest: MessageFns<ListImagesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListImagesRequest>): ListImagesRequest {
-    return ListImagesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ListImagesRequest>): ListImagesRequest {
+  create(_: DeepPartial<ListImagesRequest> = {}): ListImagesRequest {
     const message = createBaseListImagesRequest();
     return message;
   },
@@ -9696,12 +9339,9 @@ export const ListImagesReply: MessageFns<ListImagesReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListImagesReply>): ListImagesReply {
-    return ListImagesReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ListImagesReply>): ListImagesReply {
+  create(object: DeepPartial<ListImagesReply> = {}): ListImagesReply {
     const message = createBaseListImagesReply();
-    message.images = object.images?.map((e) => Image.fromPartial(e)) || [];
+    message.images = object.images?.map((e) => Image.create(e)) || [];
     return message;
   },
 };
@@ -9746,10 +9386,7 @@ export const RemoveImageRequest: MessageFns<RemoveImageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveImageRequest>): RemoveImageRequest {
-    return RemoveImageRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RemoveImageRequest>): RemoveImageRequest {
+  create(object: DeepPartial<RemoveImageRequest> = {}): RemoveImageRequest {
     const message = createBaseRemoveImageRequest();
     message.name = object.name ?? "";
     return message;
@@ -9785,10 +9422,7 @@ export const RemoveImageReply: MessageFns<RemoveImageReply> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveImageReply>): RemoveImageReply {
-    return RemoveImageReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<RemoveImageReply>): RemoveImageReply {
+  create(_: DeepPartial<RemoveImageReply> = {}): RemoveImageReply {
     const message = createBaseRemoveImageReply();
     return message;
   },
@@ -9834,10 +9468,7 @@ export const PullImageRequest: MessageFns<PullImageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PullImageRequest>): PullImageRequest {
-    return PullImageRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PullImageRequest>): PullImageRequest {
+  create(object: DeepPartial<PullImageRequest> = {}): PullImageRequest {
     const message = createBasePullImageRequest();
     message.name = object.name ?? "";
     return message;
@@ -9884,10 +9515,7 @@ export const LoadImagesRequest: MessageFns<LoadImagesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LoadImagesRequest>): LoadImagesRequest {
-    return LoadImagesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LoadImagesRequest>): LoadImagesRequest {
+  create(object: DeepPartial<LoadImagesRequest> = {}): LoadImagesRequest {
     const message = createBaseLoadImagesRequest();
     message.path = object.path ?? "";
     return message;
@@ -9967,10 +9595,7 @@ export const CopyImagesRequest: MessageFns<CopyImagesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<CopyImagesRequest>): CopyImagesRequest {
-    return CopyImagesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CopyImagesRequest>): CopyImagesRequest {
+  create(object: DeepPartial<CopyImagesRequest> = {}): CopyImagesRequest {
     const message = createBaseCopyImagesRequest();
     message.sourceStateDir = object.sourceStateDir ?? "";
     message.dockerEndpoint = object.dockerEndpoint ?? "";
@@ -10009,10 +9634,7 @@ export const PruneImagesRequest: MessageFns<PruneImagesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PruneImagesRequest>): PruneImagesRequest {
-    return PruneImagesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<PruneImagesRequest>): PruneImagesRequest {
+  create(_: DeepPartial<PruneImagesRequest> = {}): PruneImagesRequest {
     const message = createBasePruneImagesRequest();
     return message;
   },
@@ -10069,10 +9691,7 @@ export const PruneImagesReply: MessageFns<PruneImagesReply> = {
     }
   },
 
-  create(base?: DeepPartial<PruneImagesReply>): PruneImagesReply {
-    return PruneImagesReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PruneImagesReply>): PruneImagesReply {
+  create(object: DeepPartial<PruneImagesReply> = {}): PruneImagesReply {
     const message = createBasePruneImagesReply();
     message.names = object.names?.map((e) => e) || [];
     message.freedBytes = object.freedBytes ?? 0;
@@ -10559,5 +10178,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

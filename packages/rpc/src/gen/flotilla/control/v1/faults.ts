@@ -144,10 +144,7 @@ export const DiskFaults: MessageFns<DiskFaults> = {
     }
   },
 
-  create(base?: DeepPartial<DiskFaults>): DiskFaults {
-    return DiskFaults.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DiskFaults>): DiskFaults {
+  create(object: DeepPartial<DiskFaults> = {}): DiskFaults {
     const message = createBaseDiskFaults();
     message.syncDelayMs = object.syncDelayMs ?? 0;
     message.syncFailurePermille = object.syncFailurePermille ?? 0;
@@ -263,10 +260,7 @@ export const LinkFault: MessageFns<LinkFault> = {
     }
   },
 
-  create(base?: DeepPartial<LinkFault>): LinkFault {
-    return LinkFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LinkFault>): LinkFault {
+  create(object: DeepPartial<LinkFault> = {}): LinkFault {
     const message = createBaseLinkFault();
     message.peer = object.peer ?? "";
     message.direction = object.direction ?? 0;
@@ -319,12 +313,9 @@ export const NetworkFaults: MessageFns<NetworkFaults> = {
     }
   },
 
-  create(base?: DeepPartial<NetworkFaults>): NetworkFaults {
-    return NetworkFaults.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NetworkFaults>): NetworkFaults {
+  create(object: DeepPartial<NetworkFaults> = {}): NetworkFaults {
     const message = createBaseNetworkFaults();
-    message.links = object.links?.map((e) => LinkFault.fromPartial(e)) || [];
+    message.links = object.links?.map((e) => LinkFault.create(e)) || [];
     return message;
   },
 };
@@ -380,10 +371,7 @@ export const ClockFaults: MessageFns<ClockFaults> = {
     }
   },
 
-  create(base?: DeepPartial<ClockFaults>): ClockFaults {
-    return ClockFaults.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ClockFaults>): ClockFaults {
+  create(object: DeepPartial<ClockFaults> = {}): ClockFaults {
     const message = createBaseClockFaults();
     message.offsetMs = object.offsetMs ?? 0;
     message.driftPpm = object.driftPpm ?? 0;
@@ -453,19 +441,16 @@ export const FaultSet: MessageFns<FaultSet> = {
     }
   },
 
-  create(base?: DeepPartial<FaultSet>): FaultSet {
-    return FaultSet.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FaultSet>): FaultSet {
+  create(object: DeepPartial<FaultSet> = {}): FaultSet {
     const message = createBaseFaultSet();
     message.disk = (object.disk !== undefined && object.disk !== null)
-      ? DiskFaults.fromPartial(object.disk)
+      ? DiskFaults.create(object.disk)
       : undefined;
     message.network = (object.network !== undefined && object.network !== null)
-      ? NetworkFaults.fromPartial(object.network)
+      ? NetworkFaults.create(object.network)
       : undefined;
     message.clock = (object.clock !== undefined && object.clock !== null)
-      ? ClockFaults.fromPartial(object.clock)
+      ? ClockFaults.create(object.clock)
       : undefined;
     return message;
   },
@@ -500,10 +485,7 @@ export const GetFaultsRequest: MessageFns<GetFaultsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GetFaultsRequest>): GetFaultsRequest {
-    return GetFaultsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<GetFaultsRequest>): GetFaultsRequest {
+  create(_: DeepPartial<GetFaultsRequest> = {}): GetFaultsRequest {
     const message = createBaseGetFaultsRequest();
     return message;
   },
@@ -549,13 +531,10 @@ export const SetFaultsRequest: MessageFns<SetFaultsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SetFaultsRequest>): SetFaultsRequest {
-    return SetFaultsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SetFaultsRequest>): SetFaultsRequest {
+  create(object: DeepPartial<SetFaultsRequest> = {}): SetFaultsRequest {
     const message = createBaseSetFaultsRequest();
     message.faults = (object.faults !== undefined && object.faults !== null)
-      ? FaultSet.fromPartial(object.faults)
+      ? FaultSet.create(object.faults)
       : undefined;
     return message;
   },
@@ -590,10 +569,7 @@ export const ClearFaultsRequest: MessageFns<ClearFaultsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ClearFaultsRequest>): ClearFaultsRequest {
-    return ClearFaultsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ClearFaultsRequest>): ClearFaultsRequest {
+  create(_: DeepPartial<ClearFaultsRequest> = {}): ClearFaultsRequest {
     const message = createBaseClearFaultsRequest();
     return message;
   },
@@ -653,13 +629,10 @@ export const FaultsReply: MessageFns<FaultsReply> = {
     }
   },
 
-  create(base?: DeepPartial<FaultsReply>): FaultsReply {
-    return FaultsReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FaultsReply>): FaultsReply {
+  create(object: DeepPartial<FaultsReply> = {}): FaultsReply {
     const message = createBaseFaultsReply();
     message.faults = (object.faults !== undefined && object.faults !== null)
-      ? FaultSet.fromPartial(object.faults)
+      ? FaultSet.create(object.faults)
       : undefined;
     message.hits = (globalThis.Object.entries(object.hits ?? {}) as [string, number][]).reduce(
       (acc: { [key: string]: number }, [key, value]: [string, number]) => {
@@ -725,10 +698,7 @@ export const FaultsReply_HitsEntry: MessageFns<FaultsReply_HitsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<FaultsReply_HitsEntry>): FaultsReply_HitsEntry {
-    return FaultsReply_HitsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FaultsReply_HitsEntry>): FaultsReply_HitsEntry {
+  create(object: DeepPartial<FaultsReply_HitsEntry> = {}): FaultsReply_HitsEntry {
     const message = createBaseFaultsReply_HitsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? 0;
@@ -786,5 +756,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

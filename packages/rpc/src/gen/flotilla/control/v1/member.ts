@@ -100,10 +100,7 @@ export const GetRoleRequest: MessageFns<GetRoleRequest> = {
     }
   },
 
-  create(base?: DeepPartial<GetRoleRequest>): GetRoleRequest {
-    return GetRoleRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<GetRoleRequest>): GetRoleRequest {
+  create(object: DeepPartial<GetRoleRequest> = {}): GetRoleRequest {
     const message = createBaseGetRoleRequest();
     message.traceAfter = object.traceAfter ?? 0;
     return message;
@@ -284,10 +281,7 @@ export const RoleReply: MessageFns<RoleReply> = {
     }
   },
 
-  create(base?: DeepPartial<RoleReply>): RoleReply {
-    return RoleReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RoleReply>): RoleReply {
+  create(object: DeepPartial<RoleReply> = {}): RoleReply {
     const message = createBaseRoleReply();
     message.id = object.id ?? "0";
     message.role = object.role ?? "";
@@ -298,8 +292,8 @@ export const RoleReply: MessageFns<RoleReply> = {
     message.applied = object.applied ?? 0;
     message.revision = object.revision ?? 0;
     message.dbBytes = object.dbBytes ?? 0;
-    message.changes = object.changes?.map((e) => RoleChange.fromPartial(e)) || [];
-    message.trace = object.trace?.map((e) => RaftRecord.fromPartial(e)) || [];
+    message.changes = object.changes?.map((e) => RoleChange.create(e)) || [];
+    message.trace = object.trace?.map((e) => RaftRecord.create(e)) || [];
     message.voters = object.voters?.map((e) => e) || [];
     return message;
   },
@@ -367,10 +361,7 @@ export const RoleChange: MessageFns<RoleChange> = {
     }
   },
 
-  create(base?: DeepPartial<RoleChange>): RoleChange {
-    return RoleChange.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RoleChange>): RoleChange {
+  create(object: DeepPartial<RoleChange> = {}): RoleChange {
     const message = createBaseRoleChange();
     message.role = object.role ?? "";
     message.term = object.term ?? 0;
@@ -603,10 +594,7 @@ export const RaftRecord: MessageFns<RaftRecord> = {
     }
   },
 
-  create(base?: DeepPartial<RaftRecord>): RaftRecord {
-    return RaftRecord.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RaftRecord>): RaftRecord {
+  create(object: DeepPartial<RaftRecord> = {}): RaftRecord {
     const message = createBaseRaftRecord();
     message.sequence = object.sequence ?? 0;
     message.atMs = object.atMs ?? 0;
@@ -623,7 +611,7 @@ export const RaftRecord: MessageFns<RaftRecord> = {
     message.expiredMs = object.expiredMs ?? 0;
     message.peer = object.peer ?? "";
     message.message = (object.message !== undefined && object.message !== null)
-      ? RaftMessage.fromPartial(object.message)
+      ? RaftMessage.create(object.message)
       : undefined;
     return message;
   },
@@ -713,10 +701,7 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     }
   },
 
-  create(base?: DeepPartial<RaftMessage>): RaftMessage {
-    return RaftMessage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RaftMessage>): RaftMessage {
+  create(object: DeepPartial<RaftMessage> = {}): RaftMessage {
     const message = createBaseRaftMessage();
     message.type = object.type ?? "";
     message.term = object.term ?? 0;
@@ -757,5 +742,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -132,12 +132,9 @@ export const HollowState: MessageFns<HollowState> = {
     }
   },
 
-  create(base?: DeepPartial<HollowState>): HollowState {
-    return HollowState.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HollowState>): HollowState {
+  create(object: DeepPartial<HollowState> = {}): HollowState {
     const message = createBaseHollowState();
-    message.pools = object.pools?.map((e) => NodePool.fromPartial(e)) || [];
+    message.pools = object.pools?.map((e) => NodePool.create(e)) || [];
     message.down = object.down?.map((e) => e) || [];
     message.paused = object.paused?.map((e) => e) || [];
     message.partitioned = object.partitioned?.map((e) => e) || [];
@@ -269,10 +266,7 @@ export const NodePool: MessageFns<NodePool> = {
     }
   },
 
-  create(base?: DeepPartial<NodePool>): NodePool {
-    return NodePool.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePool>): NodePool {
+  create(object: DeepPartial<NodePool> = {}): NodePool {
     const message = createBaseNodePool();
     message.name = object.name ?? "";
     message.count = object.count ?? 0;
@@ -353,10 +347,7 @@ export const NodePool_CapacityEntry: MessageFns<NodePool_CapacityEntry> = {
     }
   },
 
-  create(base?: DeepPartial<NodePool_CapacityEntry>): NodePool_CapacityEntry {
-    return NodePool_CapacityEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePool_CapacityEntry>): NodePool_CapacityEntry {
+  create(object: DeepPartial<NodePool_CapacityEntry> = {}): NodePool_CapacityEntry {
     const message = createBaseNodePool_CapacityEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -415,10 +406,7 @@ export const NodePool_LabelsEntry: MessageFns<NodePool_LabelsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<NodePool_LabelsEntry>): NodePool_LabelsEntry {
-    return NodePool_LabelsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePool_LabelsEntry>): NodePool_LabelsEntry {
+  create(object: DeepPartial<NodePool_LabelsEntry> = {}): NodePool_LabelsEntry {
     const message = createBaseNodePool_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -455,10 +443,7 @@ export const ApplyHollowReply: MessageFns<ApplyHollowReply> = {
     }
   },
 
-  create(base?: DeepPartial<ApplyHollowReply>): ApplyHollowReply {
-    return ApplyHollowReply.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<ApplyHollowReply>): ApplyHollowReply {
+  create(_: DeepPartial<ApplyHollowReply> = {}): ApplyHollowReply {
     const message = createBaseApplyHollowReply();
     return message;
   },
@@ -493,10 +478,7 @@ export const HollowStatusRequest: MessageFns<HollowStatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<HollowStatusRequest>): HollowStatusRequest {
-    return HollowStatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<HollowStatusRequest>): HollowStatusRequest {
+  create(_: DeepPartial<HollowStatusRequest> = {}): HollowStatusRequest {
     const message = createBaseHollowStatusRequest();
     return message;
   },
@@ -542,10 +524,7 @@ export const HollowStatus: MessageFns<HollowStatus> = {
     }
   },
 
-  create(base?: DeepPartial<HollowStatus>): HollowStatus {
-    return HollowStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HollowStatus>): HollowStatus {
+  create(object: DeepPartial<HollowStatus> = {}): HollowStatus {
     const message = createBaseHollowStatus();
     message.starting = object.starting ?? 0;
     return message;
@@ -592,5 +571,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

@@ -480,10 +480,7 @@ export const Empty: MessageFns<Empty> = {
     }
   },
 
-  create(base?: DeepPartial<Empty>): Empty {
-    return Empty.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<Empty>): Empty {
+  create(_: DeepPartial<Empty> = {}): Empty {
     const message = createBaseEmpty();
     return message;
   },
@@ -675,53 +672,50 @@ export const NodeConfig: MessageFns<NodeConfig> = {
     }
   },
 
-  create(base?: DeepPartial<NodeConfig>): NodeConfig {
-    return NodeConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeConfig>): NodeConfig {
+  create(object: DeepPartial<NodeConfig> = {}): NodeConfig {
     const message = createBaseNodeConfig();
     message.name = object.name ?? "";
     message.paths = (object.paths !== undefined && object.paths !== null)
-      ? NodePaths.fromPartial(object.paths)
+      ? NodePaths.create(object.paths)
       : undefined;
-    message.services = object.services?.map((e) => ServiceConfig.fromPartial(e)) || [];
+    message.services = object.services?.map((e) => ServiceConfig.create(e)) || [];
     message.cgroup = (object.cgroup !== undefined && object.cgroup !== null)
-      ? CgroupConfig.fromPartial(object.cgroup)
+      ? CgroupConfig.create(object.cgroup)
       : undefined;
     message.disk = (object.disk !== undefined && object.disk !== null)
-      ? DiskConfig.fromPartial(object.disk)
+      ? DiskConfig.create(object.disk)
       : undefined;
     message.docker = (object.docker !== undefined && object.docker !== null)
-      ? DockerConfig.fromPartial(object.docker)
+      ? DockerConfig.create(object.docker)
       : undefined;
     message.rootFileSystem = (object.rootFileSystem !== undefined && object.rootFileSystem !== null)
-      ? RootFileSystem.fromPartial(object.rootFileSystem)
+      ? RootFileSystem.create(object.rootFileSystem)
       : undefined;
     message.shell = (object.shell !== undefined && object.shell !== null)
-      ? Command.fromPartial(object.shell)
+      ? Command.create(object.shell)
       : undefined;
     message.faultAgent = (object.faultAgent !== undefined && object.faultAgent !== null)
-      ? Command.fromPartial(object.faultAgent)
+      ? Command.create(object.faultAgent)
       : undefined;
     message.registry = (object.registry !== undefined && object.registry !== null)
-      ? LoopbackForward.fromPartial(object.registry)
+      ? LoopbackForward.create(object.registry)
       : undefined;
     switch (object.sandbox?.$case) {
       case "namespaces": {
         if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
-          message.sandbox = { $case: "namespaces", value: NamespacesSandbox.fromPartial(object.sandbox.value) };
+          message.sandbox = { $case: "namespaces", value: NamespacesSandbox.create(object.sandbox.value) };
         }
         break;
       }
       case "container": {
         if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
-          message.sandbox = { $case: "container", value: ContainerSandbox.fromPartial(object.sandbox.value) };
+          message.sandbox = { $case: "container", value: ContainerSandbox.create(object.sandbox.value) };
         }
         break;
       }
       case "host": {
         if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
-          message.sandbox = { $case: "host", value: HostSandbox.fromPartial(object.sandbox.value) };
+          message.sandbox = { $case: "host", value: HostSandbox.create(object.sandbox.value) };
         }
         break;
       }
@@ -847,13 +841,10 @@ export const RootFileSystem: MessageFns<RootFileSystem> = {
     }
   },
 
-  create(base?: DeepPartial<RootFileSystem>): RootFileSystem {
-    return RootFileSystem.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RootFileSystem>): RootFileSystem {
+  create(object: DeepPartial<RootFileSystem> = {}): RootFileSystem {
     const message = createBaseRootFileSystem();
-    message.base = object.base?.map((e) => BaseDirectory.fromPartial(e)) || [];
-    message.mounts = object.mounts?.map((e) => NodeMount.fromPartial(e)) || [];
+    message.base = object.base?.map((e) => BaseDirectory.create(e)) || [];
+    message.mounts = object.mounts?.map((e) => NodeMount.create(e)) || [];
     message.links = (globalThis.Object.entries(object.links ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -922,10 +913,7 @@ export const RootFileSystem_LinksEntry: MessageFns<RootFileSystem_LinksEntry> = 
     }
   },
 
-  create(base?: DeepPartial<RootFileSystem_LinksEntry>): RootFileSystem_LinksEntry {
-    return RootFileSystem_LinksEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<RootFileSystem_LinksEntry>): RootFileSystem_LinksEntry {
+  create(object: DeepPartial<RootFileSystem_LinksEntry> = {}): RootFileSystem_LinksEntry {
     const message = createBaseRootFileSystem_LinksEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -995,10 +983,7 @@ export const BaseDirectory: MessageFns<BaseDirectory> = {
     }
   },
 
-  create(base?: DeepPartial<BaseDirectory>): BaseDirectory {
-    return BaseDirectory.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<BaseDirectory>): BaseDirectory {
+  create(object: DeepPartial<BaseDirectory> = {}): BaseDirectory {
     const message = createBaseBaseDirectory();
     message.path = object.path ?? "";
     message.layers = object.layers?.map((e) => e) || [];
@@ -1080,10 +1065,7 @@ export const NodeMount: MessageFns<NodeMount> = {
     }
   },
 
-  create(base?: DeepPartial<NodeMount>): NodeMount {
-    return NodeMount.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeMount>): NodeMount {
+  create(object: DeepPartial<NodeMount> = {}): NodeMount {
     const message = createBaseNodeMount();
     message.source = object.source ?? "";
     message.target = object.target ?? "";
@@ -1199,10 +1181,7 @@ export const NodePaths: MessageFns<NodePaths> = {
     }
   },
 
-  create(base?: DeepPartial<NodePaths>): NodePaths {
-    return NodePaths.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodePaths>): NodePaths {
+  create(object: DeepPartial<NodePaths> = {}): NodePaths {
     const message = createBaseNodePaths();
     message.root = object.root ?? "";
     message.kubelet = object.kubelet ?? "";
@@ -1269,10 +1248,7 @@ export const Command: MessageFns<Command> = {
     }
   },
 
-  create(base?: DeepPartial<Command>): Command {
-    return Command.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Command>): Command {
+  create(object: DeepPartial<Command> = {}): Command {
     const message = createBaseCommand();
     message.argv = object.argv?.map((e) => e) || [];
     message.env = (globalThis.Object.entries(object.env ?? {}) as [string, string][]).reduce(
@@ -1339,10 +1315,7 @@ export const Command_EnvEntry: MessageFns<Command_EnvEntry> = {
     }
   },
 
-  create(base?: DeepPartial<Command_EnvEntry>): Command_EnvEntry {
-    return Command_EnvEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Command_EnvEntry>): Command_EnvEntry {
+  create(object: DeepPartial<Command_EnvEntry> = {}): Command_EnvEntry {
     const message = createBaseCommand_EnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -1500,14 +1473,11 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     }
   },
 
-  create(base?: DeepPartial<ServiceConfig>): ServiceConfig {
-    return ServiceConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ServiceConfig>): ServiceConfig {
+  create(object: DeepPartial<ServiceConfig> = {}): ServiceConfig {
     const message = createBaseServiceConfig();
     message.name = object.name ?? "";
     message.command = (object.command !== undefined && object.command !== null)
-      ? Command.fromPartial(object.command)
+      ? Command.create(object.command)
       : undefined;
     message.logFile = object.logFile ?? "";
     message.recordFile = object.recordFile ?? "";
@@ -1597,10 +1567,7 @@ export const CgroupConfig: MessageFns<CgroupConfig> = {
     }
   },
 
-  create(base?: DeepPartial<CgroupConfig>): CgroupConfig {
-    return CgroupConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CgroupConfig>): CgroupConfig {
+  create(object: DeepPartial<CgroupConfig> = {}): CgroupConfig {
     const message = createBaseCgroupConfig();
     message.name = object.name ?? "";
     message.cpuMillicores = object.cpuMillicores ?? undefined;
@@ -1669,10 +1636,7 @@ export const CgroupConfig_WeightsEntry: MessageFns<CgroupConfig_WeightsEntry> = 
     }
   },
 
-  create(base?: DeepPartial<CgroupConfig_WeightsEntry>): CgroupConfig_WeightsEntry {
-    return CgroupConfig_WeightsEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<CgroupConfig_WeightsEntry>): CgroupConfig_WeightsEntry {
+  create(object: DeepPartial<CgroupConfig_WeightsEntry> = {}): CgroupConfig_WeightsEntry {
     const message = createBaseCgroupConfig_WeightsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? 0;
@@ -1731,10 +1695,7 @@ export const DiskConfig: MessageFns<DiskConfig> = {
     }
   },
 
-  create(base?: DeepPartial<DiskConfig>): DiskConfig {
-    return DiskConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DiskConfig>): DiskConfig {
+  create(object: DeepPartial<DiskConfig> = {}): DiskConfig {
     const message = createBaseDiskConfig();
     message.image = object.image ?? "";
     message.sizeBytes = object.sizeBytes ?? 0;
@@ -1793,10 +1754,7 @@ export const LoopbackForward: MessageFns<LoopbackForward> = {
     }
   },
 
-  create(base?: DeepPartial<LoopbackForward>): LoopbackForward {
-    return LoopbackForward.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LoopbackForward>): LoopbackForward {
+  create(object: DeepPartial<LoopbackForward> = {}): LoopbackForward {
     const message = createBaseLoopbackForward();
     message.port = object.port ?? 0;
     message.socket = object.socket ?? "";
@@ -1866,10 +1824,7 @@ export const DockerConfig: MessageFns<DockerConfig> = {
     }
   },
 
-  create(base?: DeepPartial<DockerConfig>): DockerConfig {
-    return DockerConfig.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<DockerConfig>): DockerConfig {
+  create(object: DeepPartial<DockerConfig> = {}): DockerConfig {
     const message = createBaseDockerConfig();
     message.endpoint = object.endpoint ?? "";
     message.labels = object.labels?.map((e) => e) || [];
@@ -1951,10 +1906,7 @@ export const NamespacesSandbox: MessageFns<NamespacesSandbox> = {
     }
   },
 
-  create(base?: DeepPartial<NamespacesSandbox>): NamespacesSandbox {
-    return NamespacesSandbox.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NamespacesSandbox>): NamespacesSandbox {
+  create(object: DeepPartial<NamespacesSandbox> = {}): NamespacesSandbox {
     const message = createBaseNamespacesSandbox();
     message.bridgeNetwork = object.bridgeNetwork ?? "";
     message.bridgePort = object.bridgePort ?? "";
@@ -2015,10 +1967,7 @@ export const ContainerSandbox: MessageFns<ContainerSandbox> = {
     }
   },
 
-  create(base?: DeepPartial<ContainerSandbox>): ContainerSandbox {
-    return ContainerSandbox.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ContainerSandbox>): ContainerSandbox {
+  create(object: DeepPartial<ContainerSandbox> = {}): ContainerSandbox {
     const message = createBaseContainerSandbox();
     message.addresses = object.addresses?.map((e) => e) || [];
     message.setupScript = object.setupScript ?? "";
@@ -2066,10 +2015,7 @@ export const HostSandbox: MessageFns<HostSandbox> = {
     }
   },
 
-  create(base?: DeepPartial<HostSandbox>): HostSandbox {
-    return HostSandbox.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<HostSandbox>): HostSandbox {
+  create(object: DeepPartial<HostSandbox> = {}): HostSandbox {
     const message = createBaseHostSandbox();
     message.agentPort = object.agentPort ?? 0;
     return message;
@@ -2105,10 +2051,7 @@ export const StatusRequest: MessageFns<StatusRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StatusRequest>): StatusRequest {
-    return StatusRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<StatusRequest>): StatusRequest {
+  create(_: DeepPartial<StatusRequest> = {}): StatusRequest {
     const message = createBaseStatusRequest();
     return message;
   },
@@ -2154,10 +2097,7 @@ export const WatchRequest: MessageFns<WatchRequest> = {
     }
   },
 
-  create(base?: DeepPartial<WatchRequest>): WatchRequest {
-    return WatchRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<WatchRequest>): WatchRequest {
+  create(object: DeepPartial<WatchRequest> = {}): WatchRequest {
     const message = createBaseWatchRequest();
     message.fast = object.fast ?? false;
     return message;
@@ -2290,15 +2230,12 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     }
   },
 
-  create(base?: DeepPartial<NodeStatus>): NodeStatus {
-    return NodeStatus.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeStatus>): NodeStatus {
+  create(object: DeepPartial<NodeStatus> = {}): NodeStatus {
     const message = createBaseNodeStatus();
     message.sequence = object.sequence ?? 0;
     message.configured = object.configured ?? false;
     message.power = object.power ?? 0;
-    message.components = object.components?.map((e) => NodeComponent.fromPartial(e)) || [];
+    message.components = object.components?.map((e) => NodeComponent.create(e)) || [];
     message.macAddress = object.macAddress ?? "";
     message.diskFailed = object.diskFailed ?? false;
     message.frozenMs = object.frozenMs ?? 0;
@@ -2402,10 +2339,7 @@ export const NodeComponent: MessageFns<NodeComponent> = {
     }
   },
 
-  create(base?: DeepPartial<NodeComponent>): NodeComponent {
-    return NodeComponent.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeComponent>): NodeComponent {
+  create(object: DeepPartial<NodeComponent> = {}): NodeComponent {
     const message = createBaseNodeComponent();
     message.component = object.component ?? "";
     message.state = object.state ?? 0;
@@ -2457,10 +2391,7 @@ export const PowerRequest: MessageFns<PowerRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PowerRequest>): PowerRequest {
-    return PowerRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PowerRequest>): PowerRequest {
+  create(object: DeepPartial<PowerRequest> = {}): PowerRequest {
     const message = createBasePowerRequest();
     message.action = object.action ?? 0;
     return message;
@@ -2518,10 +2449,7 @@ export const NodeServiceRequest: MessageFns<NodeServiceRequest> = {
     }
   },
 
-  create(base?: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
-    return NodeServiceRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
+  create(object: DeepPartial<NodeServiceRequest> = {}): NodeServiceRequest {
     const message = createBaseNodeServiceRequest();
     message.action = object.action ?? 0;
     message.name = object.name ?? "";
@@ -2569,12 +2497,9 @@ export const NodeServicesReply: MessageFns<NodeServicesReply> = {
     }
   },
 
-  create(base?: DeepPartial<NodeServicesReply>): NodeServicesReply {
-    return NodeServicesReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServicesReply>): NodeServicesReply {
+  create(object: DeepPartial<NodeServicesReply> = {}): NodeServicesReply {
     const message = createBaseNodeServicesReply();
-    message.services = object.services?.map((e) => NodeService.fromPartial(e)) || [];
+    message.services = object.services?.map((e) => NodeService.create(e)) || [];
     return message;
   },
 };
@@ -2729,10 +2654,7 @@ export const NodeService: MessageFns<NodeService> = {
     }
   },
 
-  create(base?: DeepPartial<NodeService>): NodeService {
-    return NodeService.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeService>): NodeService {
+  create(object: DeepPartial<NodeService> = {}): NodeService {
     const message = createBaseNodeService();
     message.name = object.name ?? "";
     message.state = object.state ?? 0;
@@ -2812,10 +2734,7 @@ export const SignalRequest: MessageFns<SignalRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SignalRequest>): SignalRequest {
-    return SignalRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SignalRequest>): SignalRequest {
+  create(object: DeepPartial<SignalRequest> = {}): SignalRequest {
     const message = createBaseSignalRequest();
     message.action = object.action ?? 0;
     switch (object.target?.$case) {
@@ -2876,12 +2795,9 @@ export const SignalReply: MessageFns<SignalReply> = {
     }
   },
 
-  create(base?: DeepPartial<SignalReply>): SignalReply {
-    return SignalReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SignalReply>): SignalReply {
+  create(object: DeepPartial<SignalReply> = {}): SignalReply {
     const message = createBaseSignalReply();
-    message.processes = object.processes?.map((e) => SignaledProcess.fromPartial(e)) || [];
+    message.processes = object.processes?.map((e) => SignaledProcess.create(e)) || [];
     return message;
   },
 };
@@ -2937,10 +2853,7 @@ export const SignaledProcess: MessageFns<SignaledProcess> = {
     }
   },
 
-  create(base?: DeepPartial<SignaledProcess>): SignaledProcess {
-    return SignaledProcess.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SignaledProcess>): SignaledProcess {
+  create(object: DeepPartial<SignaledProcess> = {}): SignaledProcess {
     const message = createBaseSignaledProcess();
     message.name = object.name ?? "";
     message.pid = object.pid ?? 0;
@@ -3012,15 +2925,12 @@ export const ExecRequest: MessageFns<ExecRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ExecRequest>): ExecRequest {
-    return ExecRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecRequest>): ExecRequest {
+  create(object: DeepPartial<ExecRequest> = {}): ExecRequest {
     const message = createBaseExecRequest();
     switch (object.kind?.$case) {
       case "start": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "start", value: ExecStart.fromPartial(object.kind.value) };
+          message.kind = { $case: "start", value: ExecStart.create(object.kind.value) };
         }
         break;
       }
@@ -3032,7 +2942,7 @@ export const ExecRequest: MessageFns<ExecRequest> = {
       }
       case "resize": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "resize", value: TerminalSize.fromPartial(object.kind.value) };
+          message.kind = { $case: "resize", value: TerminalSize.create(object.kind.value) };
         }
         break;
       }
@@ -3106,10 +3016,7 @@ export const ExecStart: MessageFns<ExecStart> = {
     }
   },
 
-  create(base?: DeepPartial<ExecStart>): ExecStart {
-    return ExecStart.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecStart>): ExecStart {
+  create(object: DeepPartial<ExecStart> = {}): ExecStart {
     const message = createBaseExecStart();
     message.command = object.command?.map((e) => e) || [];
     message.env = (globalThis.Object.entries(object.env ?? {}) as [string, string][]).reduce(
@@ -3122,7 +3029,7 @@ export const ExecStart: MessageFns<ExecStart> = {
       {},
     );
     message.terminal = (object.terminal !== undefined && object.terminal !== null)
-      ? TerminalSize.fromPartial(object.terminal)
+      ? TerminalSize.create(object.terminal)
       : undefined;
     return message;
   },
@@ -3179,10 +3086,7 @@ export const ExecStart_EnvEntry: MessageFns<ExecStart_EnvEntry> = {
     }
   },
 
-  create(base?: DeepPartial<ExecStart_EnvEntry>): ExecStart_EnvEntry {
-    return ExecStart_EnvEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecStart_EnvEntry>): ExecStart_EnvEntry {
+  create(object: DeepPartial<ExecStart_EnvEntry> = {}): ExecStart_EnvEntry {
     const message = createBaseExecStart_EnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
@@ -3241,10 +3145,7 @@ export const TerminalSize: MessageFns<TerminalSize> = {
     }
   },
 
-  create(base?: DeepPartial<TerminalSize>): TerminalSize {
-    return TerminalSize.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TerminalSize>): TerminalSize {
+  create(object: DeepPartial<TerminalSize> = {}): TerminalSize {
     const message = createBaseTerminalSize();
     message.columns = object.columns ?? 0;
     message.rows = object.rows ?? 0;
@@ -3327,10 +3228,7 @@ export const ExecReply: MessageFns<ExecReply> = {
     }
   },
 
-  create(base?: DeepPartial<ExecReply>): ExecReply {
-    return ExecReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ExecReply>): ExecReply {
+  create(object: DeepPartial<ExecReply> = {}): ExecReply {
     const message = createBaseExecReply();
     switch (object.kind?.$case) {
       case "stdout": {
@@ -3347,7 +3245,7 @@ export const ExecReply: MessageFns<ExecReply> = {
       }
       case "stdinRead": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "stdinRead", value: Empty.fromPartial(object.kind.value) };
+          message.kind = { $case: "stdinRead", value: Empty.create(object.kind.value) };
         }
         break;
       }
@@ -3424,12 +3322,9 @@ export const ConnectionEvents: MessageFns<ConnectionEvents> = {
     }
   },
 
-  create(base?: DeepPartial<ConnectionEvents>): ConnectionEvents {
-    return ConnectionEvents.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ConnectionEvents>): ConnectionEvents {
+  create(object: DeepPartial<ConnectionEvents> = {}): ConnectionEvents {
     const message = createBaseConnectionEvents();
-    message.events = object.events?.map((e) => ConnectionEvent.fromPartial(e)) || [];
+    message.events = object.events?.map((e) => ConnectionEvent.create(e)) || [];
     message.readMs = object.readMs ?? 0;
     message.overflowed = object.overflowed ?? false;
     return message;
@@ -3509,20 +3404,17 @@ export const ConnectionEvent: MessageFns<ConnectionEvent> = {
     }
   },
 
-  create(base?: DeepPartial<ConnectionEvent>): ConnectionEvent {
-    return ConnectionEvent.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ConnectionEvent>): ConnectionEvent {
+  create(object: DeepPartial<ConnectionEvent> = {}): ConnectionEvent {
     const message = createBaseConnectionEvent();
     message.type = object.type ?? "";
     message.client = (object.client !== undefined && object.client !== null)
-      ? TcpAddress.fromPartial(object.client)
+      ? TcpAddress.create(object.client)
       : undefined;
     message.destination = (object.destination !== undefined && object.destination !== null)
-      ? TcpAddress.fromPartial(object.destination)
+      ? TcpAddress.create(object.destination)
       : undefined;
     message.server = (object.server !== undefined && object.server !== null)
-      ? TcpAddress.fromPartial(object.server)
+      ? TcpAddress.create(object.server)
       : undefined;
     return message;
   },
@@ -3579,10 +3471,7 @@ export const TcpAddress: MessageFns<TcpAddress> = {
     }
   },
 
-  create(base?: DeepPartial<TcpAddress>): TcpAddress {
-    return TcpAddress.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<TcpAddress>): TcpAddress {
+  create(object: DeepPartial<TcpAddress> = {}): TcpAddress {
     const message = createBaseTcpAddress();
     message.host = object.host ?? "";
     message.port = object.port ?? 0;
@@ -3742,59 +3631,56 @@ export const NodeFault: MessageFns<NodeFault> = {
     }
   },
 
-  create(base?: DeepPartial<NodeFault>): NodeFault {
-    return NodeFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeFault>): NodeFault {
+  create(object: DeepPartial<NodeFault> = {}): NodeFault {
     const message = createBaseNodeFault();
     message.id = object.id ?? "";
     message.components = object.components?.map((e) => e) || [];
     switch (object.kind?.$case) {
       case "process": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "process", value: ProcessFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "process", value: ProcessFault.create(object.kind.value) };
         }
         break;
       }
       case "http": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "http", value: HttpTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "http", value: HttpTask.create(object.kind.value) };
         }
         break;
       }
       case "stress": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "stress", value: StressFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "stress", value: StressFault.create(object.kind.value) };
         }
         break;
       }
       case "clock": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "clock", value: ClockFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "clock", value: ClockFault.create(object.kind.value) };
         }
         break;
       }
       case "etcdWatch": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "etcdWatch", value: EtcdWatchTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "etcdWatch", value: EtcdWatchTask.create(object.kind.value) };
         }
         break;
       }
       case "loss": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "loss", value: LossFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "loss", value: LossFault.create(object.kind.value) };
         }
         break;
       }
       case "impairment": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "impairment", value: ImpairmentFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "impairment", value: ImpairmentFault.create(object.kind.value) };
         }
         break;
       }
       case "forwarded": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "forwarded", value: Fault.fromPartial(object.kind.value) };
+          message.kind = { $case: "forwarded", value: Fault.create(object.kind.value) };
         }
         break;
       }
@@ -3860,12 +3746,9 @@ export const LossFault: MessageFns<LossFault> = {
     }
   },
 
-  create(base?: DeepPartial<LossFault>): LossFault {
-    return LossFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LossFault>): LossFault {
+  create(object: DeepPartial<LossFault> = {}): LossFault {
     const message = createBaseLossFault();
-    message.senders = object.senders?.map((e) => PeerFlow.fromPartial(e)) || [];
+    message.senders = object.senders?.map((e) => PeerFlow.create(e)) || [];
     message.lossPermille = object.lossPermille ?? 0;
     return message;
   },
@@ -3922,14 +3805,11 @@ export const ImpairmentFault: MessageFns<ImpairmentFault> = {
     }
   },
 
-  create(base?: DeepPartial<ImpairmentFault>): ImpairmentFault {
-    return ImpairmentFault.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ImpairmentFault>): ImpairmentFault {
+  create(object: DeepPartial<ImpairmentFault> = {}): ImpairmentFault {
     const message = createBaseImpairmentFault();
-    message.receivers = object.receivers?.map((e) => PeerFlow.fromPartial(e)) || [];
+    message.receivers = object.receivers?.map((e) => PeerFlow.create(e)) || [];
     message.fault = (object.fault !== undefined && object.fault !== null)
-      ? NetworkFault.fromPartial(object.fault)
+      ? NetworkFault.create(object.fault)
       : undefined;
     return message;
   },
@@ -4025,10 +3905,7 @@ export const PeerFlow: MessageFns<PeerFlow> = {
     }
   },
 
-  create(base?: DeepPartial<PeerFlow>): PeerFlow {
-    return PeerFlow.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PeerFlow>): PeerFlow {
+  create(object: DeepPartial<PeerFlow> = {}): PeerFlow {
     const message = createBasePeerFlow();
     message.address = object.address ?? "";
     message.toPorts = object.toPorts?.map((e) => e) || [];
@@ -4077,10 +3954,7 @@ export const PrepareFaultReply: MessageFns<PrepareFaultReply> = {
     }
   },
 
-  create(base?: DeepPartial<PrepareFaultReply>): PrepareFaultReply {
-    return PrepareFaultReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PrepareFaultReply>): PrepareFaultReply {
+  create(object: DeepPartial<PrepareFaultReply> = {}): PrepareFaultReply {
     const message = createBasePrepareFaultReply();
     message.exclusive = object.exclusive?.map((e) => e) || [];
     return message;
@@ -4127,10 +4001,7 @@ export const ApplyFaultReply: MessageFns<ApplyFaultReply> = {
     }
   },
 
-  create(base?: DeepPartial<ApplyFaultReply>): ApplyFaultReply {
-    return ApplyFaultReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ApplyFaultReply>): ApplyFaultReply {
+  create(object: DeepPartial<ApplyFaultReply> = {}): ApplyFaultReply {
     const message = createBaseApplyFaultReply();
     message.sinceMs = object.sinceMs ?? 0;
     return message;
@@ -4188,10 +4059,7 @@ export const FaultEffectReply: MessageFns<FaultEffectReply> = {
     }
   },
 
-  create(base?: DeepPartial<FaultEffectReply>): FaultEffectReply {
-    return FaultEffectReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FaultEffectReply>): FaultEffectReply {
+  create(object: DeepPartial<FaultEffectReply> = {}): FaultEffectReply {
     const message = createBaseFaultEffectReply();
     message.hits = object.hits ?? 0;
     message.text = object.text ?? "";
@@ -4239,10 +4107,7 @@ export const FreezeRequest: MessageFns<FreezeRequest> = {
     }
   },
 
-  create(base?: DeepPartial<FreezeRequest>): FreezeRequest {
-    return FreezeRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FreezeRequest>): FreezeRequest {
+  create(object: DeepPartial<FreezeRequest> = {}): FreezeRequest {
     const message = createBaseFreezeRequest();
     message.exceptComponents = object.exceptComponents?.map((e) => e) || [];
     return message;
@@ -4300,10 +4165,7 @@ export const FileSelection: MessageFns<FileSelection> = {
     }
   },
 
-  create(base?: DeepPartial<FileSelection>): FileSelection {
-    return FileSelection.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FileSelection>): FileSelection {
+  create(object: DeepPartial<FileSelection> = {}): FileSelection {
     const message = createBaseFileSelection();
     message.exclude = object.exclude?.map((e) => e) || [];
     message.include = object.include?.map((e) => e) || [];
@@ -4362,10 +4224,7 @@ export const VolumeImage: MessageFns<VolumeImage> = {
     }
   },
 
-  create(base?: DeepPartial<VolumeImage>): VolumeImage {
-    return VolumeImage.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<VolumeImage>): VolumeImage {
+  create(object: DeepPartial<VolumeImage> = {}): VolumeImage {
     const message = createBaseVolumeImage();
     message.directory = object.directory ?? "";
     message.sizeBytes = object.sizeBytes ?? 0;
@@ -4446,16 +4305,13 @@ export const SaveFilesRequest: MessageFns<SaveFilesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SaveFilesRequest>): SaveFilesRequest {
-    return SaveFilesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SaveFilesRequest>): SaveFilesRequest {
+  create(object: DeepPartial<SaveFilesRequest> = {}): SaveFilesRequest {
     const message = createBaseSaveFilesRequest();
     message.destination = object.destination ?? "";
     message.files = (object.files !== undefined && object.files !== null)
-      ? FileSelection.fromPartial(object.files)
+      ? FileSelection.create(object.files)
       : undefined;
-    message.volumes = object.volumes?.map((e) => VolumeImage.fromPartial(e)) || [];
+    message.volumes = object.volumes?.map((e) => VolumeImage.create(e)) || [];
     message.requiredDirectories = object.requiredDirectories?.map((e) => e) || [];
     return message;
   },
@@ -4523,15 +4379,12 @@ export const StageFilesRequest: MessageFns<StageFilesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StageFilesRequest>): StageFilesRequest {
-    return StageFilesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<StageFilesRequest>): StageFilesRequest {
+  create(object: DeepPartial<StageFilesRequest> = {}): StageFilesRequest {
     const message = createBaseStageFilesRequest();
     message.source = object.source ?? "";
-    message.volumes = object.volumes?.map((e) => VolumeImage.fromPartial(e)) || [];
+    message.volumes = object.volumes?.map((e) => VolumeImage.create(e)) || [];
     message.files = (object.files !== undefined && object.files !== null)
-      ? FileSelection.fromPartial(object.files)
+      ? FileSelection.create(object.files)
       : undefined;
     return message;
   },
@@ -4588,13 +4441,10 @@ export const ReplaceFilesRequest: MessageFns<ReplaceFilesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ReplaceFilesRequest>): ReplaceFilesRequest {
-    return ReplaceFilesRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ReplaceFilesRequest>): ReplaceFilesRequest {
+  create(object: DeepPartial<ReplaceFilesRequest> = {}): ReplaceFilesRequest {
     const message = createBaseReplaceFilesRequest();
     message.files = (object.files !== undefined && object.files !== null)
-      ? FileSelection.fromPartial(object.files)
+      ? FileSelection.create(object.files)
       : undefined;
     message.onlyDelete = object.onlyDelete ?? false;
     return message;
@@ -4652,14 +4502,11 @@ export const FindChangedFileRequest: MessageFns<FindChangedFileRequest> = {
     }
   },
 
-  create(base?: DeepPartial<FindChangedFileRequest>): FindChangedFileRequest {
-    return FindChangedFileRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FindChangedFileRequest>): FindChangedFileRequest {
+  create(object: DeepPartial<FindChangedFileRequest> = {}): FindChangedFileRequest {
     const message = createBaseFindChangedFileRequest();
     message.source = object.source ?? "";
     message.files = (object.files !== undefined && object.files !== null)
-      ? FileSelection.fromPartial(object.files)
+      ? FileSelection.create(object.files)
       : undefined;
     return message;
   },
@@ -4705,10 +4552,7 @@ export const FindChangedFileReply: MessageFns<FindChangedFileReply> = {
     }
   },
 
-  create(base?: DeepPartial<FindChangedFileReply>): FindChangedFileReply {
-    return FindChangedFileReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FindChangedFileReply>): FindChangedFileReply {
+  create(object: DeepPartial<FindChangedFileReply> = {}): FindChangedFileReply {
     const message = createBaseFindChangedFileReply();
     message.path = object.path ?? "";
     return message;
@@ -4766,10 +4610,7 @@ export const PodScope: MessageFns<PodScope> = {
     }
   },
 
-  create(base?: DeepPartial<PodScope>): PodScope {
-    return PodScope.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PodScope>): PodScope {
+  create(object: DeepPartial<PodScope> = {}): PodScope {
     const message = createBasePodScope();
     message.namespace = object.namespace ?? "";
     message.components = object.components?.map((e) => e) || [];
@@ -4850,13 +4691,10 @@ export const ReplacePodsRequest: MessageFns<ReplacePodsRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ReplacePodsRequest>): ReplacePodsRequest {
-    return ReplacePodsRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ReplacePodsRequest>): ReplacePodsRequest {
+  create(object: DeepPartial<ReplacePodsRequest> = {}): ReplacePodsRequest {
     const message = createBaseReplacePodsRequest();
     message.scope = (object.scope !== undefined && object.scope !== null)
-      ? PodScope.fromPartial(object.scope)
+      ? PodScope.create(object.scope)
       : undefined;
     message.directories = object.directories?.map((e) => e) || [];
     message.stopKubelet = object.stopKubelet ?? false;
@@ -4905,10 +4743,7 @@ export const SendContainerFileRequest: MessageFns<SendContainerFileRequest> = {
     }
   },
 
-  create(base?: DeepPartial<SendContainerFileRequest>): SendContainerFileRequest {
-    return SendContainerFileRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SendContainerFileRequest>): SendContainerFileRequest {
+  create(object: DeepPartial<SendContainerFileRequest> = {}): SendContainerFileRequest {
     const message = createBaseSendContainerFileRequest();
     message.socket = object.socket ?? "";
     return message;
@@ -5168,5 +5003,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }

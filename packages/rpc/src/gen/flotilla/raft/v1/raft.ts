@@ -163,12 +163,9 @@ export const Batch: MessageFns<Batch> = {
     }
   },
 
-  create(base?: DeepPartial<Batch>): Batch {
-    return Batch.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Batch>): Batch {
+  create(object: DeepPartial<Batch> = {}): Batch {
     const message = createBaseBatch();
-    message.messages = object.messages?.map((e) => Message.fromPartial(e)) || [];
+    message.messages = object.messages?.map((e) => Message.create(e)) || [];
     return message;
   },
 };
@@ -202,10 +199,7 @@ export const Ack: MessageFns<Ack> = {
     }
   },
 
-  create(base?: DeepPartial<Ack>): Ack {
-    return Ack.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<Ack>): Ack {
+  create(_: DeepPartial<Ack> = {}): Ack {
     const message = createBaseAck();
     return message;
   },
@@ -397,10 +391,7 @@ export const Message: MessageFns<Message> = {
     }
   },
 
-  create(base?: DeepPartial<Message>): Message {
-    return Message.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Message>): Message {
+  create(object: DeepPartial<Message> = {}): Message {
     const message = createBaseMessage();
     message.type = object.type ?? 0;
     message.from = object.from ?? 0;
@@ -413,9 +404,9 @@ export const Message: MessageFns<Message> = {
     message.hintIndex = object.hintIndex ?? 0;
     message.hintTerm = object.hintTerm ?? 0;
     message.read = object.read ?? 0;
-    message.entries = object.entries?.map((e) => Entry.fromPartial(e)) || [];
+    message.entries = object.entries?.map((e) => Entry.create(e)) || [];
     message.snapshot = (object.snapshot !== undefined && object.snapshot !== null)
-      ? Snapshot.fromPartial(object.snapshot)
+      ? Snapshot.create(object.snapshot)
       : undefined;
     return message;
   },
@@ -494,10 +485,7 @@ export const Entry: MessageFns<Entry> = {
     }
   },
 
-  create(base?: DeepPartial<Entry>): Entry {
-    return Entry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Entry>): Entry {
+  create(object: DeepPartial<Entry> = {}): Entry {
     const message = createBaseEntry();
     message.index = object.index ?? 0;
     message.term = object.term ?? 0;
@@ -658,10 +646,7 @@ export const Snapshot: MessageFns<Snapshot> = {
     }
   },
 
-  create(base?: DeepPartial<Snapshot>): Snapshot {
-    return Snapshot.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<Snapshot>): Snapshot {
+  create(object: DeepPartial<Snapshot> = {}): Snapshot {
     const message = createBaseSnapshot();
     message.index = object.index ?? 0;
     message.term = object.term ?? 0;
@@ -724,12 +709,9 @@ export const SnapshotChunk: MessageFns<SnapshotChunk> = {
     }
   },
 
-  create(base?: DeepPartial<SnapshotChunk>): SnapshotChunk {
-    return SnapshotChunk.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<SnapshotChunk>): SnapshotChunk {
+  create(object: DeepPartial<SnapshotChunk> = {}): SnapshotChunk {
     const message = createBaseSnapshotChunk();
-    message.head = (object.head !== undefined && object.head !== null) ? Message.fromPartial(object.head) : undefined;
+    message.head = (object.head !== undefined && object.head !== null) ? Message.create(object.head) : undefined;
     message.data = object.data ?? Buffer.alloc(0);
     return message;
   },
@@ -764,10 +746,7 @@ export const MembersRequest: MessageFns<MembersRequest> = {
     }
   },
 
-  create(base?: DeepPartial<MembersRequest>): MembersRequest {
-    return MembersRequest.fromPartial(base ?? {});
-  },
-  fromPartial(_: DeepPartial<MembersRequest>): MembersRequest {
+  create(_: DeepPartial<MembersRequest> = {}): MembersRequest {
     const message = createBaseMembersRequest();
     return message;
   },
@@ -824,13 +803,10 @@ export const MembersResponse: MessageFns<MembersResponse> = {
     }
   },
 
-  create(base?: DeepPartial<MembersResponse>): MembersResponse {
-    return MembersResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<MembersResponse>): MembersResponse {
+  create(object: DeepPartial<MembersResponse> = {}): MembersResponse {
     const message = createBaseMembersResponse();
     message.clusterId = object.clusterId ?? "0";
-    message.members = object.members?.map((e) => PeerMember.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => PeerMember.create(e)) || [];
     return message;
   },
 };
@@ -919,10 +895,7 @@ export const PeerMember: MessageFns<PeerMember> = {
     }
   },
 
-  create(base?: DeepPartial<PeerMember>): PeerMember {
-    return PeerMember.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<PeerMember>): PeerMember {
+  create(object: DeepPartial<PeerMember> = {}): PeerMember {
     const message = createBasePeerMember();
     message.id = object.id ?? 0;
     message.name = object.name ?? "";
@@ -973,10 +946,7 @@ export const LeaseRequest: MessageFns<LeaseRequest> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseRequest>): LeaseRequest {
-    return LeaseRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseRequest>): LeaseRequest {
+  create(object: DeepPartial<LeaseRequest> = {}): LeaseRequest {
     const message = createBaseLeaseRequest();
     message.id = object.id ?? "0";
     return message;
@@ -1034,10 +1004,7 @@ export const LeaseResponse: MessageFns<LeaseResponse> = {
     }
   },
 
-  create(base?: DeepPartial<LeaseResponse>): LeaseResponse {
-    return LeaseResponse.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<LeaseResponse>): LeaseResponse {
+  create(object: DeepPartial<LeaseResponse> = {}): LeaseResponse {
     const message = createBaseLeaseResponse();
     message.ttl = object.ttl ?? 0;
     message.grantedTtl = object.grantedTtl ?? 0;
@@ -1085,10 +1052,7 @@ export const ChangeMembersRequest: MessageFns<ChangeMembersRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ChangeMembersRequest>): ChangeMembersRequest {
-    return ChangeMembersRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<ChangeMembersRequest>): ChangeMembersRequest {
+  create(object: DeepPartial<ChangeMembersRequest> = {}): ChangeMembersRequest {
     const message = createBaseChangeMembersRequest();
     message.entry = object.entry ?? Buffer.alloc(0);
     return message;
@@ -1175,5 +1139,4 @@ export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
   create(base?: DeepPartial<T>): T;
-  fromPartial(object: DeepPartial<T>): T;
 }
