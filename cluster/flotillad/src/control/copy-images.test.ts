@@ -14,11 +14,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { clusterLayout, getTemporaryDirectory } from "@flotilla/cluster-spec";
+import { buildSpec, clusterLayout, getTemporaryDirectory } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { addImage, createUnpackDir, listImages } from "@flotilla/cri/images.ts";
 import { ImageStore, loadArchive } from "@flotilla/oci";
 import { systemClock as clock } from "@flotilla/process";
+import { writeState } from "../config/index.ts";
 import { copyImages } from "./copy-images.ts";
 
 /** Writes an archive as `docker save` does. The image has one file, /version. */
@@ -74,6 +75,9 @@ test("a temporary cluster gets the user's images, and its archives change none o
     mkdirSync(join(rootfs, "bin"));
     await addImage(user.images, { name, rootfs });
   }
+  // Although this cluster doesn't use Docker, the user builds images with it.
+  const spec = buildSpec({ name: "flotilla", runtime: "process" });
+  writeState(user.clusterFile, { spec, status: {}, desired: "running", down: [], forwards: [] });
   const before = [readVersions(userStore), await listImages(user.images)];
 
   const docker = {

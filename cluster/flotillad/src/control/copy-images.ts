@@ -63,8 +63,7 @@ export async function copyImages(
     }
   }
 
-  const save = await connectRuntime(source, dockerEndpoint, deps);
-  if (!save) return;
+  const save = await connectRuntimes(source, dockerEndpoint, deps);
   const archive = join(layout.state, "image.tar");
   for (const name of new Set(names)) {
     if (loadedIds.has(store.find(name)?.id ?? "") || (await findImage(layout.images, name))) {
@@ -117,28 +116,27 @@ async function linkOrCopy(source: string, target: string): Promise<void> {
   await runAsOwner(["cp", "--archive", mode, "--no-target-directory", source, target]);
 }
 
-/** Returns undefined if the source has no images outside of Flotilla's own directories. */
-async function connectRuntime(
+/**
+ * Looks for an image in the source's runtime, and then in the host's Docker, where the user builds
+ * images whichever runtime their cluster has.
+ */
+async function connectRuntimes(
   source: Layout,
-  defaultDockerEndpoint: string,
+  hostDockerEndpoint: string,
   { clock, install, connectDocker }: CopyDeps,
-): Promise<SaveImage | undefined> {
+): Promise<SaveImage> {
   const spec = readState(source.clusterFile)?.spec;
-  if (spec?.runtime === "process") return undefined;
 
-  if (spec?.runtime === "containerd") {
-    const sockets: string[] = [];
-    for (const { name } of spec.nodes) {
-      const { socket } = containerdPaths(source.node(name));
-      if (await acceptsConnections(socket)) sockets.push(socket);
-    }
-    const containerd = new ContainerdImages(sockets, { clock, path: install.path });
-    return (name, archive) => containerd.save(name, archive);
+  const sockets: string[] = [];
+  for (const { name } of spec?.runtime === "containerd" ? spec.nodes : []) {
+    const { socket } = containerdPaths(source.node(name));
+    if (await acceptsConnections(socket)) sockets.push(socket);
   }
+  const containerd = new ContainerdImages(sockets, { clock, path: install.path });
 
   const endpoints = spec?.dockerInNodes
     ? spec.nodes.map(({ name }) => `unix://${source.node(name).root}${DOCKER_PATHS.socket}`)
-    : [spec?.dockerEndpoint ?? defaultDockerEndpoint];
+    : [(spec?.runtime === "docker" && spec.dockerEndpoint) || hostDockerEndpoint];
   const engines: ReturnType<typeof connectDocker>[] = [];
   for (const endpoint of endpoints.filter((each) => each.startsWith("unix://"))) {
     const docker = connectDocker(endpoint);
@@ -146,9 +144,11 @@ async function connectRuntime(
   }
 
   const store = new ImageStore(source.imageStore, clock);
+  // The process runtime runs the images of the image store, and the nodes' engines copies of them.
+  const runsStoredImages = spec?.runtime === "process" || spec?.dockerInNodes;
   return async (name, archive) => {
-    // The nodes' engines only have copies of the images in the image store.
-    if (spec?.dockerInNodes && store.find(name)) return false;
+    if (runsStoredImages && store.find(name)) return false;
+    if (sockets.length > 0 && (await containerd.save(name, archive))) return true;
     for (const docker of engines) {
       // By name, Docker would save all tags of a name that has none.
       const id = await docker.imageId(name);
