@@ -66,6 +66,10 @@ export function labCommands(program: Command, context: Context): void {
         count(1, 86_400),
         120,
       );
+      command.option(
+        "--record",
+        "save what a cluster of upstream's components does, for later comparisons",
+      );
     }
 
     command.action(async () => {

@@ -83,6 +83,7 @@ function summarizeSpec(spec: ClusterSpec): ClusterSummary {
     servicesPort,
     registryPort,
     upstream: getDistribution(spec).releases[0]?.version,
+    upstreamKubelet: !getDistribution(spec).capabilities.ownKubelet,
     blank: spec.blank !== undefined,
     flags: Object.entries(spec.flags).flatMap(([component, values]) =>
       Object.entries(values).map(([name, value]) => ({ component, name, value })),

@@ -22,6 +22,8 @@ export interface LabOptions extends LearnerOptions {
   file?: string;
   /** How many seconds a step of `test` may take after its solution. */
   timeout?: number;
+  /** Whether `test` saves what it observes as upstream's behavior. */
+  record?: boolean;
 }
 
 /** With the default failover timing, it takes 50 s until a silent node is NotReady. */
@@ -35,7 +37,7 @@ const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify"];
  */
 export async function runLab(context: Context, options: LabOptions): Promise<number> {
   const { hostEnv, clock, random, log, print, printErr, signal } = context;
-  const { subcommand, args = [], watch = false, file = "" } = options;
+  const { subcommand, args = [], watch = false, file = "", record = false } = options;
 
   const hints = containerCommands(hostEnv, "");
   if (subcommand === "start" && hints) {
@@ -55,6 +57,7 @@ export async function runLab(context: Context, options: LabOptions): Promise<num
     watch,
     file,
     limitMs,
+    record,
   };
   const screen = new Screen(config, print);
   const labEnv = new HostLabEnvironment({ clock, random, log }, config);

@@ -56,6 +56,8 @@ export interface LabRunnerConfig extends HostConfig {
   file: string;
   /** How long `test` lets a step take after its solution. */
   limitMs: number;
+  /** Whether `test` saves what it observes as upstream's behavior. */
+  record: boolean;
 }
 
 /**

@@ -10,6 +10,7 @@ export const TOPICS: Record<Topic, Record<Language, string>> = {
   api: { en: "API server and clients", es: "La API y sus clientes" },
   troubleshooting: { en: "Troubleshooting", es: "Resolución de problemas" },
   installation: { en: "Installation", es: "Instalación" },
+  outages: { en: "Real outages", es: "Incidentes reales" },
   other: { en: "Other", es: "Otros" },
 };
 

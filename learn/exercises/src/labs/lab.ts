@@ -24,10 +24,15 @@ export interface Lab {
  * answered, everything is recorded, and `done` is true.
  */
 export interface Step extends Omit<StepSpec, "record" | "predict" | "ask" | "done"> {
-  record: { name: string; value: Expression; when?: Expression }[];
+  record: Fact[];
   predict: Question[];
   ask: Question[];
   done?: Expression;
+}
+
+export interface Fact extends Omit<StepSpec["record"][number], "value" | "when"> {
+  value: Expression;
+  when?: Expression;
 }
 
 export interface Question extends Omit<QuestionSpec, "is"> {

@@ -32,8 +32,8 @@ export function readLab(source: string, file: string): Lab {
     const { record, predict, done, ...rest } = step;
     return {
       ...rest,
-      record: record.map(({ name, value, when }, at) => ({
-        name,
+      record: record.map(({ value, when, ...fact }, at) => ({
+        ...fact,
         value: compile(value, `${path}.record[${at}].value`, spec.observe),
         ...(when !== undefined && {
           when: compile(when, `${path}.record[${at}].when`, spec.observe),

@@ -49,6 +49,12 @@ const step = z.strictObject({
         name: name.describe("Expressions read the fact as `recorded.NAME`."),
         value: text.describe("The expression whose result is recorded."),
         when: text.optional().describe("An expression that must be true first."),
+        compare: z
+          .union([z.string().regex(/^exact$/), z.number()], 'must be "exact" or a number')
+          .optional()
+          .describe(
+            "Makes `lab test` compare the fact with [upstream's](../guides/labs.md#comparing-a-lab-with-upstream): `exact`, or for a duration, by how many seconds it may differ.",
+          ),
       }),
     )
     .default([])
@@ -101,6 +107,7 @@ const topic = z.enum([
   "api",
   "troubleshooting",
   "installation",
+  "outages",
   "other",
 ]);
 const value = z.union([z.string(), z.number()], "must be a string or a number");

@@ -24,24 +24,31 @@ const FIRST_POLL_TIMEOUT_MS = 15_000;
 const CLAIM_TIMEOUT_MS = 15_000;
 const CLAIM_INTERVAL_MS = 1000;
 
+export interface SolutionOptions {
+  /** Stores the journal, which is deleted afterwards. */
+  archive: Archive;
+  /** How long a step may take after its solution. */
+  limitMs: number;
+  signal: AbortSignal;
+  /** Gets a run that has passed all other tests. Returns what is wrong with it, if anything. */
+  review?: (run: Run) => string | undefined;
+}
+
 /**
  * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each
  * step must be incomplete before its solution and complete after it, its claims must be true, and
  * the texts must not reference unknown values.
- * @param archive for the journal, which is deleted afterwards
- * @param limitMs how long a step may take after its solution
  */
 export async function runSolution(
   labEnv: LabEnvironment,
   found: FoundLab,
-  { archive, limitMs, signal }: { archive: Archive; limitMs: number; signal: AbortSignal },
+  { archive, limitMs, signal, review }: SolutionOptions,
 ): Promise<string | undefined> {
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
-    return (
-      (await runSteps(labEnv, found.lab, journal, limitMs, signal)) ??
-      findTextErrors(labEnv, found, replay(found.lab, journal.read()))
-    );
+    const problem = await runSteps(labEnv, found.lab, journal, limitMs, signal);
+    const run = replay(found.lab, journal.read());
+    return problem ?? findTextErrors(labEnv, found, run) ?? review?.(run);
   } finally {
     await tearDownLab(labEnv, { wait: false });
     for (const path of archive.list()) archive.remove(path);

@@ -251,6 +251,7 @@ export interface ClusterSummary {
   dockerEndpoint: string;
   flags: ComponentFlag[];
   upstream?: string | undefined;
+  upstreamKubelet: boolean;
   servicesPort?: number | undefined;
   registryPort?: number | undefined;
   blank: boolean;
@@ -3320,6 +3321,7 @@ function createBaseClusterSummary(): ClusterSummary {
     dockerEndpoint: "",
     flags: [],
     upstream: undefined,
+    upstreamKubelet: false,
     servicesPort: undefined,
     registryPort: undefined,
     blank: false,
@@ -3345,6 +3347,9 @@ export const ClusterSummary: MessageFns<ClusterSummary> = {
     }
     if (message.upstream !== undefined) {
       writer.uint32(90).string(message.upstream);
+    }
+    if (message.upstreamKubelet !== false) {
+      writer.uint32(208).bool(message.upstreamKubelet);
     }
     if (message.servicesPort !== undefined) {
       writer.uint32(96).int32(message.servicesPort);
@@ -3414,6 +3419,14 @@ export const ClusterSummary: MessageFns<ClusterSummary> = {
             message.upstream = reader.string();
             continue;
           }
+          case 26: {
+            if (tag !== 208) {
+              break;
+            }
+
+            message.upstreamKubelet = reader.bool();
+            continue;
+          }
           case 12: {
             if (tag !== 96) {
               break;
@@ -3458,6 +3471,7 @@ export const ClusterSummary: MessageFns<ClusterSummary> = {
     message.dockerEndpoint = object.dockerEndpoint ?? "";
     message.flags = object.flags?.map((e) => ComponentFlag.create(e)) || [];
     message.upstream = object.upstream ?? undefined;
+    message.upstreamKubelet = object.upstreamKubelet ?? false;
     message.servicesPort = object.servicesPort ?? undefined;
     message.registryPort = object.registryPort ?? undefined;
     message.blank = object.blank ?? false;
