@@ -2,150 +2,96 @@ apiVersion: flotilla.dev/v1alpha1
 kind: Lab
 metadata: {name: snapshot-restore}
 spec:
-  topic: etcd
+  topic: outages
   level: advanced
-  minutes: 20
+  minutes: 10
   needs: {realNodes: true}
-  images: [etcd]
+  images: [web]
   values:
-    address: [10.20.30.41, 10.20.30.52, 10.20.30.63, 10.20.30.74, 10.20.30.85]
-  observe: [pods]
-  # A single-member etcd, and a client that does what every informer does: it lists once, watches from there, and relists only if
-  # etcd reports that the revision was compacted.
+    app: [billing, mailer, exporter, importer]
   setUp: |
-    kubectl apply -f - <<EOF
-    apiVersion: v1
-    kind: Service
-    metadata: {name: etcd}
-    spec: {selector: {app: etcd}, ports: [{port: 2379}]}
-    ---
-    apiVersion: v1
-    kind: PersistentVolumeClaim
-    metadata: {name: etcd}
-    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}
-    ---
-    apiVersion: apps/v1
-    kind: Deployment
-    metadata: {name: etcd}
-    spec:
-      strategy: {type: Recreate}
-      selector: {matchLabels: {app: etcd}}
-      template:
-        metadata: {labels: {app: etcd}}
-        spec:
-          runtimeClassName: process
-          containers:
-          - name: etcd
-            image: lab/etcd:v1
-            # Restored data replaces the old data at the next start.
-            command: [sh, -euc]
-            args:
-            - |
-              if test -d /data/restored; then
-                rm -rf /data/etcd
-                mv /data/restored /data/etcd
-              fi
-              exec etcd --data-dir=/data/etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd:2379
-            readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 5}
-            volumeMounts: [{name: data, mountPath: /data}]
-          volumes: [{name: data, persistentVolumeClaim: {claimName: etcd}}]
+    flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' > planes
+    for node in $(cat planes); do
+      flotilla ssh $node 'mkdir -p /opt/lab-etcd && cat > /opt/lab-etcd/restore && chmod +x /opt/lab-etcd/restore' <<'EOF'
+    #!/bin/sh -e
+    # Restores this node's member of etcd from the snapshot on stdin. Its arguments are passed to etcdutl.
+    cd /opt/lab-etcd
+    cat > received.db
+    manifest=/etc/kubernetes/manifests/etcd.yaml
+    flag() { grep -o -- "--$1=[^\"]*" $manifest; }
+
+    # With a new token, restored members don't talk to those that are still waiting for their turn.
+    rm -rf restored replaced
+    etcdutl snapshot restore received.db --data-dir=restored --initial-cluster-token="$(cksum < received.db) $*" \
+      $(flag name) $(flag initial-cluster) $(flag initial-advertise-peer-urls) "$@"
+    echo "$*" > arguments
+
+    # etcd is frozen while its data is replaced, and is then killed, so that the kubelet starts it again. The usual way is to
+    # take its manifest away, but without etcd, upstream's kubelet can take a minute to notice that it is back.
+    pkill -STOP -f -- --data-dir=/var/lib/etcd
+    trap 'pkill -KILL -f -- --data-dir=/var/lib/etcd' EXIT
+    trap exit HUP INT TERM
+    mkdir replaced
+    mv /var/lib/etcd/* replaced/
+    mv restored/* /var/lib/etcd/
     EOF
-    kubectl rollout status deployment etcd --timeout=120s
-    kubectl exec deployment/etcd -- etcdctl put address 10.20.30.1
-    kubectl apply -f - <<EOF
-    apiVersion: v1
-    kind: Pod
-    metadata: {name: proxy}
-    spec:
-      runtimeClassName: process
-      terminationGracePeriodSeconds: 0
-      containers:
-      - name: proxy
-        image: lab/etcd:v1
-        env: [{name: ETCDCTL_ENDPOINTS, value: "http://etcd:2379"}]
-        workingDir: /state
-        command: [sh, -c]
-        args:
-        - |
-          number() { sed -n "s/.*\"\$1\":\([0-9]*\).*/\1/p"; }
-          while :; do
-            if ! test -s revision; then
-              etcdctl get address -w json > list || { sleep 1; continue; }
-              etcdctl get address --print-value-only > address || { sleep 1; continue; }
-              number revision < list > revision
-              echo "Read everything: the site is at \$(cat address), revision \$(cat revision)."
-            fi
-            etcdctl watch address --rev=\$((\$(cat revision) + 1)) -w json 2>&1 | while read -r line; do
-              case \$line in
-              *compacted*) echo "The past is gone."; : > revision ;;
-              *mod_revision*)
-                echo "\$line" | sed 's/.*"value":"\([^"]*\)".*/\1/' | base64 -d > address
-                echo "\$line" | number mod_revision > revision
-                echo "The site has moved to \$(cat address), revision \$(cat revision)." ;;
-              esac
-            done
-            sleep 1
-          done
-        volumeMounts: [{name: state, mountPath: /state}]
-      volumes: [{name: state, emptyDir: {}}]
-    EOF
-    until kubectl exec proxy -- test -s revision; do sleep 1; done
+    done
+  # After a restore without the bump, the caches are repaired by restoring the current data with it.
+  cleanUp: |
+    if flotilla ssh cp1 grep -qv mark-compacted /opt/lab-etcd/arguments; then
+      flotilla ssh cp1 etcdctl snapshot save /opt/lab-etcd/current.db
+      for node in $(cat planes); do
+        flotilla ssh cp1 cat /opt/lab-etcd/current.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
+      done
+    fi
+    for node in $(cat planes); do flotilla ssh $node rm -rf /opt/lab-etcd; done
   steps:
     - name: backup
-      command: kubectl exec deployment/etcd -- sh -c 'test -s /data/backup && etcdctl get none -w json' | sed 's/.*"revision":\([0-9]*\).*/\1/'
+      command: flotilla ssh cp1 ls /opt/lab-etcd/backup.db
       record:
-        - {name: saved, value: int(output)}
-      solution: kubectl exec deployment/etcd -- etcdctl snapshot save /data/backup
+        - {name: nodes, value: "components.filter(c, c.component == 'etcd').map(c, c.node).join(' ')"}
+      done: output.endsWith('backup.db')
+      solution: flotilla ssh cp1 etcdctl snapshot save /opt/lab-etcd/backup.db
 
-    - name: move
-      # The addresses and revisions in etcd and in the proxy.
-      command: &both |
-        kubectl exec proxy -- sh -ec '
-          etcdctl get address --print-value-only
-          etcdctl get none -w json | sed "s/.*\"revision\":\([0-9]*\).*/\1/"
-          cat address
-          echo
-          cat revision' | grep . | tr '\n' ' '
+    - name: work
+      command: |
+        kubectl get configmap order-1000 >/dev/null
+        kubectl get pod $app -o jsonpath='{.status.podIP}' | tee address
       record:
-        - {name: known, value: "int(output.split(' ')[3])", when: "int(output.split(' ')[3]) >= recorded.saved + 5"}
-      ask:
-        - {name: site, is: "'10.20.30.6'"}
+        - {name: address, value: output, when: "output != ''"}
       solution: |
-        for i in 2 3 4 5 6; do kubectl exec deployment/etcd -- etcdctl put address 10.20.30.$i; done
-        sleep 2
-        answer site="$(kubectl exec proxy -- cat address)"
+        kubectl run $app --image=lab/web:v1
+        for i in $(seq 1000); do echo '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "order-'$i'"}}'; done | kubectl create -f - >/dev/null
 
     - name: restore
-      command: *both
+      # What etcd, the API server's cache and the node know about the pod.
+      command: &state |
+        kubectl get pod $app --request-timeout=3s 2>&1 | grep -o NotFound || true
+        if pods=$(kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=0" --request-timeout=3s); then
+          case $pods in *podIP*) echo cached ;; *) echo forgotten ;; esac
+        fi
+        if flotilla ssh cp1 curl -sm 2 "$(cat address)" >/dev/null; then echo running; else echo stopped; fi
       predict:
-        - {name: notices, is: recorded.notices}
+        - {name: stops, is: "!recorded.running"}
       record:
-        - {name: moved, value: "int(output.split(' ')[1])", when: "output.split(' ')[0] == my.address && int(output.split(' ')[1]) < recorded.known"}
-        # Compare revisions, because the learner may have written the address before the restart, too.
-        - {name: notices, value: "int(output.split(' ')[3]) == recorded.moved", when: now > at.moved + 8.0}
-        - {name: waits, value: "int(output.split(' ')[3])"}
-        - {name: believed, value: "output.split(' ')[2]"}
+        - {name: restored, value: "true", when: "output.contains('NotFound')", compare: exact}
+        - {name: cached, value: "output.contains('cached')", when: "now > at.restored + 20.0 && output.contains('NotFound')", compare: exact}
+        - {name: running, value: "output.contains('running')", compare: exact}
       solution: |
-        answer notices=yes
-        kubectl exec deployment/etcd -- etcdutl snapshot restore /data/backup --data-dir=/data/restored
-        kubectl rollout restart deployment etcd
-        kubectl rollout status deployment etcd
-        kubectl exec deployment/etcd -- etcdctl put address $address
+        answer stops=yes
+        for node in $(cat planes); do flotilla ssh cp1 cat /opt/lab-etcd/backup.db | flotilla ssh $node /opt/lab-etcd/restore; done
       claims:
-        - says: There is no error
+        - says: The API server's cache still has it
           run: |
-            [ $notices = false ] && ! kubectl logs proxy | grep 'past is gone'
+            [ $cached = true ]
 
     - name: bump
-      command: *both
+      command: *state
       record:
-        - {name: raised, value: "int(output.split(' ')[1])", when: "int(output.split(' ')[1]) > 1000"}
-        - {name: reads, value: "true", when: "output.split(' ')[0] == my.address && output.split(' ')[2] == my.address"}
+        - {name: relisted, value: "true", when: "output.contains('forgotten')", compare: exact}
+        - {name: stopped, value: "true", when: "output.contains('stopped')", compare: exact}
+        - {name: seconds, value: at.stopped - at.relisted}
       solution: |
-        kubectl exec deployment/etcd -- etcdutl snapshot restore /data/backup --data-dir=/data/restored --bump-revision=1000000 --mark-compacted
-        kubectl rollout restart deployment etcd
-        kubectl rollout status deployment etcd
-        kubectl exec deployment/etcd -- etcdctl put address $address
-      claims:
-        - says: got a compaction error, and relisted
-          run: kubectl logs proxy --tail=5 | grep -q 'past is gone'
+        for node in $(cat planes); do
+          flotilla ssh cp1 cat /opt/lab-etcd/backup.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
+        done

@@ -2,9 +2,9 @@ apiVersion: flotilla.dev/v1alpha1
 kind: Lab
 metadata: {name: api-overload}
 spec:
-  topic: api
+  topic: outages
   level: advanced
-  minutes: 20
+  minutes: 10
   needs: {realNodes: true}
   images: [web]
   values:
@@ -48,16 +48,19 @@ spec:
     kind: RoleBinding
     metadata: {name: team}
     roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: admin}
-    subjects: [{kind: User, name: ops}, {kind: ServiceAccount, name: default}]
+    subjects: [{kind: User, name: ops}, {kind: ServiceAccount, name: default}, {kind: ServiceAccount, name: telemetry}]
+    ---
+    apiVersion: v1
+    kind: ServiceAccount
+    metadata: {name: telemetry}
     ---
     apiVersion: v1
     kind: ConfigMap
     metadata: {name: scripts}
     data:
-      # The server waits for this version until it times out. So a request takes as long as one that is expensive, and costs
-      # the host nothing.
+      # An agent is slow to process what it has listed. The list is larger than all buffers on the way, so the server has to wait.
       telemetry: |
-        ask() { while true; do kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=999999999999" >/dev/null 2>&1; done; }
+        ask() { while true; do kubectl get --raw /api/v1/namespaces/$namespace/configmaps 2>/dev/null | { read -rn 1 && sleep 50; cat >/dev/null; }; done; }
         for list in 1 2 3 4; do ask & done
         wait
       shop: |
@@ -99,6 +102,7 @@ spec:
       template:
         metadata: {labels: {app: telemetry}}
         spec:
+          serviceAccountName: telemetry
           terminationGracePeriodSeconds: 0
           containers:
           - name: main
@@ -109,13 +113,17 @@ spec:
           - {name: kubectl, hostPath: {path: /opt/flotilla/programs/kubectl, type: File}}
           - {name: scripts, configMap: {name: scripts}}
     EOF
+    for part in $(seq 10); do
+      head -c 600000 /dev/urandom | base64 | kubectl create configmap catalog-$part --from-file=data=/dev/stdin
+    done
     kubectl create deployment stock --image=lab/web:v1
     kubectl expose deployment stock --port=80
     kubectl expose deployment $shop --port=80 --type=NodePort
     kubectl rollout status deployment/stock --timeout=120s
     kubectl rollout status deployment/$shop --timeout=120s
   cleanUp: |
-    kubectl delete flowschema/lab-team flowschema/lab-emergency prioritylevelconfiguration/lab-team --ignore-not-found
+    kubectl delete flowschema/lab-team flowschema/lab-emergency flowschema/lab-telemetry \
+      prioritylevelconfiguration/lab-team prioritylevelconfiguration/lab-telemetry --ignore-not-found
   steps:
     - name: predict
       predict:
@@ -131,10 +139,10 @@ spec:
       record:
         - {name: open, value: output, when: "output == 'yes' && probe.site.ok > 0"}
         - {name: agents, value: "deployments.named('telemetry').spec.replicas", when: "deployments.named('telemetry').spec.replicas > 0"}
-        - {name: locked, value: output, when: output == 'no'}
-        - {name: lockedAfter, value: at.locked - at.agents}
+        - {name: locked, value: output, when: output == 'no', compare: exact}
+        - {name: lockedAfter, value: at.locked - at.agents, compare: 15}
         - {name: silence, value: probe.site.silence, when: probe.site.silence > 2.0}
-        - {name: darkAfter, value: at.silence - recorded.silence - at.agents}
+        - {name: darkAfter, value: at.silence - recorded.silence - at.agents, compare: 15}
       solution: kubectl --as=ops scale deployment/telemetry --replicas=$agents
       claims:
         - says: The shop was only down after
@@ -153,7 +161,7 @@ spec:
     - name: exempt
       command: *team
       record:
-        - {name: stillLocked, value: output, when: output == 'no'}
+        - {name: stillLocked, value: output, when: output == 'no', compare: exact}
         - {name: entered, value: "deployments.named('telemetry').status.readyReplicas", when: output == 'yes'}
         - {name: lockedFor, value: at.entered - at.locked}
       solution: |
@@ -166,3 +174,35 @@ spec:
         - {name: again, value: "true", when: "deployments.named('telemetry').spec.replicas == 0 && probe.site.ok > 0"}
         - {name: outage, value: at.again - at.silence + recorded.silence}
       solution: kubectl --as=ops scale deployment/telemetry --replicas=0
+
+    - name: isolate
+      probes: [{name: site, everyMs: 200, http: {service: $shop}}]
+      record:
+        - {name: rolledOut, value: "true", when: "deployments.named('telemetry').status.readyReplicas >= my.agents"}
+        # Longer than the shop's cache lasts.
+        - {name: holds, value: probe.site.silence < 2.0, when: now > at.rolledOut + 40.0, compare: exact}
+      done: probe.site.silence < 2.0
+      solution: |
+        kubectl apply -f - <<EOF
+        apiVersion: flowcontrol.apiserver.k8s.io/v1
+        kind: PriorityLevelConfiguration
+        metadata: {name: lab-telemetry}
+        spec:
+          type: Limited
+          limited: {nominalConcurrencyShares: 1, borrowingLimitPercent: 0, limitResponse: {type: Reject}}
+        ---
+        apiVersion: flowcontrol.apiserver.k8s.io/v1
+        kind: FlowSchema
+        metadata: {name: lab-telemetry}
+        spec:
+          priorityLevelConfiguration: {name: lab-telemetry}
+          matchingPrecedence: 900
+          rules:
+          - subjects: [{kind: ServiceAccount, serviceAccount: {namespace: lab-api-overload, name: telemetry}}]
+            resourceRules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"]}]
+        EOF
+        kubectl scale deployment/telemetry --replicas=$agents
+      claims:
+        - says: most of their requests are rejected
+          run: |
+            kubectl get --raw /metrics | grep '^apiserver_flowcontrol_rejected_requests_total.*priority_level="lab-telemetry"'

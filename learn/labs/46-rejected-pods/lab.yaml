@@ -1,0 +1,69 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: rejected-pods}
+spec:
+  topic: outages
+  level: intermediate
+  minutes: 5
+  needs: {realNodes: true}
+  images: [web]
+  values:
+    app: [encoder, trainer, indexer, renderer]
+  observe: [pods, deployments]
+  setUp: |
+    node=$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o jsonpath='{.items[0].metadata.name}')
+    kubectl create quota brake --hard=count/pods=50
+    kubectl apply -f - <<EOF
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $app}
+    spec:
+      replicas: 0
+      selector: {matchLabels: {app: $app}}
+      template:
+        metadata: {labels: {app: $app}}
+        spec:
+          nodeName: $node
+          containers: [{name: main, image: "lab/web:v1", resources: {requests: {cpu: 500}}}]
+    EOF
+    kubectl wait quota/brake --for=jsonpath='{.status.used}' --timeout=60s
+  steps:
+    - name: predict
+      predict:
+        - {name: pods, is: recorded.created}
+      record:
+        - {name: node, value: "deployments.named(my.app).spec.template.spec.nodeName"}
+      solution: answer pods=1
+
+    - name: trigger
+      record:
+        - {name: started, value: "true", when: pods.size() > 0}
+        - {name: created, value: pods.size(), when: pods.size() >= 50 || now > at.started + 60.0, compare: exact}
+        - {name: seconds, value: at.created - at.started, compare: 15}
+        - {name: reason, value: "pods.filter(p, has(p.status.reason))[0].status.reason", compare: exact}
+      ask:
+        - {name: status, is: recorded.reason}
+      solution: |
+        kubectl scale deployment/$app --replicas=1
+        answer status=OutOfcpu
+      claims:
+        - says: Only this namespace's quota stopped it
+          run: kubectl get events --field-selector=reason=FailedCreate | grep -q 'exceeded quota'
+
+    - name: fix
+      done: "pods.size() == 0 && !has(deployments.named(my.app).spec.template.spec.nodeName)"
+      solution: |
+        node=$(kubectl get deployment $app -o jsonpath='{.spec.template.spec.nodeName}')
+        kubectl scale deployment/$app --replicas=0
+        kubectl patch deployment $app -p '{"spec": {"template": {"spec": {"nodeName": null, "nodeSelector": {"kubernetes.io/hostname": "'$node'"}}}}}'
+        kubectl delete pods --field-selector=status.phase=Failed --wait=false
+
+    - name: again
+      record:
+        - {name: restarted, value: "true", when: pods.size() > 0}
+        - {name: createdAgain, value: pods.size(), when: now > at.restarted + 8.0, compare: exact}
+        - {name: phase, value: "pods[0].status.phase", compare: exact}
+      solution: kubectl scale deployment/$app --replicas=1
+      claims:
+        - says: Insufficient cpu
+          run: kubectl describe pods | grep -q 'Insufficient cpu'
