@@ -37,6 +37,10 @@ spec:
         - {name: killed, value: "true", when: &dead "nodeStatuses.exists(n, n.name == recorded.worker && n.state != 'running')"}
         - {name: answers, value: int(output) > 0, when: now > at.killed + 6.0, compare: exact}
       solution: flotilla kill "$(cat worker)"
+      claims:
+        - says: it never moves a pod afterward
+          run: |
+            [ "$(kubectl get pods -o jsonpath='{.items[*].spec.nodeName}')" = "$worker $worker $worker $worker" ]
 
     - name: fix
       done: |
