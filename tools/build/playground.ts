@@ -186,24 +186,34 @@ const bundleWithShims = (
 ): Promise<Buffer> => bundler.bundleFile({ ...WITH_SHIMS, entryPoints: [entry], ...options });
 
 /**
- * Bundles a library that both the page and the cluster use, so that a browser downloads it once.
- * @returns the asset, and the plugin that makes other assets import it
+ * The libraries that both the page and the cluster use, each with the name of its asset. As
+ * elsewhere, a chunk is needed from the start.
  */
-async function bundleSharedLibrary(bundler: Bundler, name: string): Promise<[Files, Plugin]> {
-  const code = await bundleScript(bundler, fileURLToPath(import.meta.resolve(name)));
-  const file = `chunk-${name}-${contentHash(code)}.js`;
+const SHARED_LIBRARIES = { yaml: "chunk-yaml", marked: "marked" };
+
+/**
+ * Bundles the shared libraries, so that a browser downloads each of them once.
+ * @returns their assets, and the plugin that makes other assets import them
+ */
+async function bundleSharedLibraries(bundler: Bundler): Promise<[Files, Plugin]> {
+  const files: Files = new Map();
+  const paths = new Map<string, string>();
+  for (const [library, asset] of Object.entries(SHARED_LIBRARIES)) {
+    const code = await bundleScript(bundler, library);
+    const name = `${asset}-${contentHash(code)}.js`;
+    files.set(`assets/${name}`, code);
+    paths.set(library, `./${name}`);
+  }
   const plugin: Plugin = {
-    name: `shared-${name}`,
+    name: "shared-libraries",
     setup(build) {
-      const filter = new RegExp(`^${name}$`);
-      build.onResolve({ filter }, () => ({
-        path: `./${file}`,
-        external: true,
-        sideEffects: false,
-      }));
+      build.onResolve({ filter: /^[a-z]+$/ }, (file) => {
+        const path = paths.get(file.path);
+        return path ? { path, external: true, sideEffects: false } : undefined;
+      });
     },
   };
-  return [new Map([[`assets/${file}`, code]]), plugin];
+  return [files, plugin];
 }
 
 /**
@@ -280,8 +290,8 @@ async function playgroundFiles(
   source: string,
   quality?: number,
 ): Promise<Files> {
-  const [library, shared] = await bundleSharedLibrary(bundler, "marked");
-  const scripts: Files = new Map([...library, ...(await bundleCluster(bundler, shared))]);
+  const [libraries, shared] = await bundleSharedLibraries(bundler);
+  const scripts: Files = new Map([...libraries, ...(await bundleCluster(bundler, shared))]);
   const chunks = [...scripts.keys()].filter((path) => /^assets\/(cluster-)?chunk-/.test(path));
   const preloads = chunks.map((path) => `<link rel="modulepreload" href="${path}">`);
   const names = { CLUSTER: assetName(scripts, "cluster-main", ".js"), CHUNKS: preloads.join("\n") };

@@ -1,11 +1,10 @@
 import { getEntryType, type Key, type NodeEntry, type PodEntry } from "@flotilla/recording";
-import { LazyDrills } from "../drills/lazy-drills.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
 import { FaultButtons } from "../faults/fault-buttons.tsx";
-import { Labs } from "../labs/labs.tsx";
 import { Logs } from "../logs/logs.tsx";
 import { Objects } from "../objects/objects.tsx";
 import { OpenLinks } from "../open/open-links.tsx";
+import { LazyPanel } from "../panel/lazy-panel.tsx";
 import { LocalClusterRequired } from "../panel/local-cluster.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { ShareLink } from "../share/share-link.tsx";
@@ -41,13 +40,20 @@ export function Details() {
 
 function Open({ panel, selected }: { panel: Panel | undefined; selected: Selected | undefined }) {
   const { deps } = useDashboard();
+  const { page } = useTexts();
   if (panel === "objects") return <Objects />;
   if (panel === "link") return <ShareLink />;
   if (deps.speedControl && panel === "experiments") return <LocalClusterRequired of={panel} />;
   if (panel === "experiments") return <Experiments />;
   if (panel === "logs") return <Logs />;
-  if (panel === "labs") return <Labs />;
-  if (panel === "drills") return <LazyDrills />;
+  if (panel === "labs") {
+    const load = async () => (await import("../labs/labs.tsx")).Labs;
+    return <LazyPanel key={panel} title={page.labs} load={load} />;
+  }
+  if (panel === "drills") {
+    const load = async () => (await import("../drills/drills.tsx")).Drills;
+    return <LazyPanel key={panel} title={page.drills} load={load} />;
+  }
   return selected ? <SelectionDetails selected={selected} /> : <Overview />;
 }
 

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
-import { Sentence } from "../labs/text.tsx";
+import { OwnSentence } from "../panel/own-sentence.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { STEPS } from "./scenes.ts";
 import { type GuideState, useGuide } from "./use-guide.ts";
@@ -41,14 +41,14 @@ export function Guide() {
       </h3>
       {!played?.after && (
         <p>
-          <Sentence of={texts.task(roles)} />
+          <OwnSentence of={texts.task(roles)} />
         </p>
       )}
       <div role="status">
         {played && !played.after && <p class="note">{strings.watch}</p>}
         {played?.after && (
           <p>
-            <Sentence of={texts.result(played.before, played.after, played.choice)} />
+            <OwnSentence of={texts.result(played.before, played.after, played.choice)} />
           </p>
         )}
       </div>

@@ -1,5 +1,4 @@
 import { useEffect } from "preact/hooks";
-import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { Lab } from "./lab.tsx";
 import { LabList } from "./lab-list.tsx";
@@ -14,17 +13,11 @@ export function Labs() {
     if (!isFile) dashboard.labs.follow(texts);
   }, [texts]);
   useEffect(() => () => dashboard.labs.leave(), []);
+  if (!isFile) return <Content />;
   return (
-    <>
-      <PanelHeader title={texts.page.labs} />
-      {isFile ? (
-        <p class="note">
-          <Sentence of={texts.labs.noneInFile} />
-        </p>
-      ) : (
-        <Content />
-      )}
-    </>
+    <p class="note">
+      <Sentence of={texts.labs.noneInFile} />
+    </p>
   );
 }
 

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { Sentence } from "../labs/text.tsx";
+import { OwnSentence } from "../panel/own-sentence.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 
@@ -48,7 +48,7 @@ export function ShareLink() {
         <>
           <p role="status">
             {playground.copied(result.link.length)}{" "}
-            {result.link.length > MAX_CHARACTERS && <Sentence of={playground.long} />}
+            {result.link.length > MAX_CHARACTERS && <OwnSentence of={playground.long} />}
           </p>
           <textarea class="yaml" readOnly aria-label={playground.link} value={result.link} />
           <p>
