@@ -39,7 +39,7 @@ spec:
   # After a restore without the bump, the caches are repaired by restoring the current data with it.
   cleanUp: |
     if flotilla ssh cp1 grep -qv mark-compacted /opt/lab-etcd/arguments; then
-      flotilla ssh cp1 etcdctl snapshot save /opt/lab-etcd/current.db
+      flotilla ssh cp1 etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/current.db
       for node in $(cat planes); do
         flotilla ssh cp1 cat /opt/lab-etcd/current.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
       done
@@ -51,7 +51,7 @@ spec:
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'etcd').map(c, c.node).join(' ')"}
       done: output.endsWith('backup.db')
-      solution: flotilla ssh cp1 etcdctl snapshot save /opt/lab-etcd/backup.db
+      solution: flotilla ssh cp1 etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/backup.db
 
     - name: work
       command: |
