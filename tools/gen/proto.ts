@@ -13,7 +13,7 @@ buf("generate");
 
 // ts-proto has no option for its handling of numbers, so the files import it from wire.ts, which
 // explains why. The code that it repeats in every message is shortened, because the playground's
-// visitors download them.
+// visitors download it.
 for (const file of globSync(join(src, "gen/**/*.ts"))) {
   const generated = readFileSync(file, "utf8");
   const text = generated

@@ -12,6 +12,10 @@ spec:
   setUp: |
     flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' > planes
     for node in $(cat planes); do
+      if ! flotilla ssh $node 'grep -q "path: /var/lib/etcd$" /etc/kubernetes/manifests/etcd.yaml'; then
+        echo "This lab needs etcd's data to be in /var/lib/etcd, but the manifest on $node names another directory." >&2
+        exit 1
+      fi
       flotilla ssh $node 'mkdir -p /opt/lab-etcd && cat > /opt/lab-etcd/restore && chmod +x /opt/lab-etcd/restore' <<'EOF'
     #!/bin/sh -e
     # Restores this node's member of etcd from the snapshot on stdin. Its arguments are passed to etcdutl.
@@ -28,8 +32,9 @@ spec:
 
     # etcd is frozen while its data is replaced, and is then killed, so that the kubelet starts it again. The usual way is to
     # take its manifest away, but without etcd, upstream's kubelet can take a minute to notice that it is back.
-    pkill -STOP -f -- --data-dir=/var/lib/etcd
-    trap 'pkill -KILL -f -- --data-dir=/var/lib/etcd' EXIT
+    pid=$(pgrep -f -- "$(flag initial-advertise-peer-urls)")
+    kill -STOP $pid
+    trap 'kill -KILL $pid' EXIT
     trap exit HUP INT TERM
     mkdir replaced
     mv /var/lib/etcd/* replaced/
