@@ -45,3 +45,14 @@ test("a job about which the application says nothing isn't lost", async () => {
   const [lost, , problem] = await follow(() => assert.fail("HTTP 500"));
   assert.deepEqual([lost, problem], ["", "`processed` failed: HTTP 500"]);
 });
+
+test("if the last count fails, the earlier ones don't prove that nothing ran twice", async () => {
+  const [, , problem] = await follow((_id, nowMs) => (nowMs === 0 ? 1 : assert.fail("HTTP 500")));
+  assert.equal(problem, "`processed` failed while duplicates were counted: HTTP 500");
+});
+
+test("the last count is repeated after a brief failure", async () => {
+  const countRuns = (_id: number, nowMs: number) =>
+    nowMs === 5000 ? assert.fail("HTTP 500") : 1 + Number(nowMs > 0);
+  assert.deepEqual(await follow(countRuns), ["", "123456", undefined]);
+});

@@ -19,6 +19,7 @@ const CONCURRENCY = 4;
 const POLL_INTERVAL_MS = 1000;
 /** A backlog is waited for while it shrinks, but no longer than this. */
 const MAX_WAIT_MS = 300_000;
+const RECOUNT_RETRIES = 3;
 const NOT_FOUND = 404;
 
 /** How often an ID has been processed. "done" is at least once, if the application doesn't count. */
@@ -98,7 +99,8 @@ export async function followJobs(
 ): Promise<WorkRecord> {
   const startMs = clock.monotonic();
   const counts = new Map<Job, Runs | Error>();
-  const askAbout = async (selected: readonly Job[]) => {
+  /** Resolves to an error if some of the jobs got no answer. */
+  const askAbout = async (selected: readonly Job[]): Promise<Error | undefined> => {
     const queue = selected.values();
     const work = async () => {
       for (const job of queue) {
@@ -108,10 +110,12 @@ export async function followJobs(
         );
         if (!(count instanceof Error) || !isDone(job)) counts.set(job, count);
         // Each of the other questions might wait for its timeout too.
-        if (count instanceof Error) return;
+        if (count instanceof Error) return count;
       }
+      return undefined;
     };
-    await Promise.all(Array.from({ length: CONCURRENCY }, work));
+    const errors = await Promise.all(Array.from({ length: CONCURRENCY }, work));
+    return errors.find((error) => error !== undefined);
   };
   const getCount = (job: Job) => {
     const count = counts.get(job);
@@ -136,9 +140,14 @@ export async function followJobs(
   }
 
   const counted = jobs.filter((job) => isDone(job) && counts.get(job) !== "done");
+  let recountError: Error | undefined;
   if (counted.length > 0) {
     await sleep(clock, Math.max(0, startMs + timeoutMs - clock.monotonic()), signal);
-    await askAbout(counted);
+    recountError = await askAbout(counted);
+    for (let retries = 0; recountError && retries < RECOUNT_RETRIES; retries++) {
+      await sleep(clock, POLL_INTERVAL_MS, signal);
+      recountError = await askAbout(counted);
+    }
   }
 
   const error = pending.map((job) => counts.get(job)).find((count) => count instanceof Error);
@@ -149,6 +158,9 @@ export async function followJobs(
     lost,
     duplicated: jobs.filter((job) => (getCount(job) ?? 0) > 1),
     timeoutMs,
+    ...(recountError && {
+      problem: `\`processed\` failed while duplicates were counted: ${recountError.message}`,
+    }),
     ...(pending.length > lost.length && {
       problem: error ? `\`processed\` failed: ${error.message}` : backlog,
     }),
