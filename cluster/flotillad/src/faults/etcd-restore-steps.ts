@@ -1,5 +1,5 @@
-import { createWriteStream, existsSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { createWriteStream, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { retry } from "@flotilla/base";
 import { getDistribution, listControlPlanes, nodeCommand } from "@flotilla/cluster-spec";
@@ -24,6 +24,7 @@ import type { FaultDeps } from "./dependencies.ts";
 import type { RestoreSteps } from "./etcd-restore.ts";
 
 const REQUEST = { timeoutMs: 10_000 };
+const SNAPSHOT = { timeoutMs: 60_000 };
 /** After the restore, the kubelet has to start etcd again, possibly after a backoff. */
 const CONNECT = { timeoutMs: 20_000, intervalMs: 200 };
 const CONCURRENT_WRITES = 64;
@@ -60,14 +61,17 @@ export class ClusterRestoreSteps implements RestoreSteps {
 
     const member = await this.connect();
     async function* readSnapshot() {
-      for await (const { blob } of member.replies(MaintenanceService.snapshot, {})) yield blob;
+      const replies = member.replies(MaintenanceService.snapshot, {}, SNAPSHOT);
+      for await (const { blob } of replies) yield blob;
     }
     await pipeline(readSnapshot, createWriteStream(this.backupFile, { mode: 0o600 }));
 
     for (const { node, scratch } of this.listMembers()) {
       await restoreMember(deps.install, cluster, node, restore, scratch);
-      // The node may lose power after the restore, which discards what isn't durable.
-      await run(["sync", "--file-system", scratch]);
+      // The node may lose power after the restore, which discards what isn't durable. The node's
+      // other files must stay as exposed to that as they are.
+      const files = readdirSync(scratch, { recursive: true, encoding: "utf8" });
+      await run(["sync", dirname(scratch), scratch, ...files.map((file) => join(scratch, file))]);
     }
   }
 
