@@ -94,6 +94,8 @@ function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: str
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 0,
+      // A kubelet with DiskPressure only admits critical pods, and this one is what frees its disk.
+      priorityClassName: "system-node-critical",
       tolerations: [{ operator: "Exists" }],
       containers: [
         {
