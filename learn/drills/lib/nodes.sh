@@ -182,7 +182,8 @@ restore_node_files() {
         */manifests/* | */pki/apiserver.*) ;;
         */scheduler.conf) stale="$stale|kube-scheduler" ;;
         */controller-manager.conf) stale="$stale|kube-controller-manager" ;;
-        */pki/apiserver*) stale="$stale|kube-apiserver" ;;
+        # After a long outage of the API, its clients would only try again after their backoff.
+        */pki/apiserver*) stale="$stale|kube-apiserver|kube-controller-manager|kube-scheduler" ;;
         */pki/etcd/*) stale="$stale|etcd" ;;
         *) stale="$stale|kubelet" ;;
       esac
