@@ -15,6 +15,8 @@ spec:
   # ready, so a routing rule keeps the load balancer, and thus kubectl, away from it. Kubelets use another port.
   setUp: |
     rm -f worker behind
+    flotilla ssh cp1 'ip rule add ipproto tcp sport 1 blackhole && ip rule del ipproto tcp sport 1 blackhole' ||
+      { echo "This lab needs routing rules that match ports: Linux 4.17 with CONFIG_IP_MULTIPLE_TABLES." >&2; exit 1; }
     flotilla up --kubelet-flag feature-gates=WatchListClient=false --kubelet-flag api-failover=true >/dev/null 2>&1
     plane="$(kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[0].metadata.name}')"
     kubectl apply -f - <<EOF
@@ -85,7 +87,9 @@ spec:
     flotilla chaos inject pause "kube-apiserver@$behind" --for 30s
     sleep 30
   cleanUp: |
-    if test -f behind; then flotilla ssh "$(cat behind)" ip rule del ipproto tcp sport 6443 blackhole || true; fi
+    if test -f behind; then
+      flotilla ssh "$(cat behind)" 'if ip rule | grep -q "sport 6443 blackhole"; then ip rule del ipproto tcp sport 6443 blackhole; fi'
+    fi
     if test -f worker; then
       kubectl uncordon "$(cat worker)"
       flotilla up --kubelet-flag api-failover- >/dev/null 2>&1

@@ -7,6 +7,7 @@ spec:
   minutes: 10
   needs: {realNodes: true}
   setUp: |
+    rm -f begun
     flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*/\1/p' > planes
     # The lab must not replace an encryption that protects real data.
     for node in $(cat planes); do
@@ -15,6 +16,11 @@ spec:
         exit 1
       fi
     done
+    if [ -n "$(kubectl get crd passwords.lab.example --ignore-not-found -o name)" ]; then
+      echo "This lab creates and deletes the CustomResourceDefinition passwords.lab.example, which already exists." >&2
+      exit 1
+    fi
+    touch begun
 
     old="{name: old, secret: $(head -c 32 /dev/urandom | base64)}"
     new="{name: new, secret: $(head -c 32 /dev/urandom | base64)}"
@@ -73,6 +79,7 @@ spec:
       sleep 1
     done
   cleanUp: |
+    [ -f begun ] || exit 0
     flotilla ssh cp1 etcdctl del --prefix /registry/lab.example/passwords/
     kubectl delete crd passwords.lab.example --ignore-not-found --timeout=90s
     if flotilla ssh cp1 grep -q lab-encryption.yaml /etc/kubernetes/manifests/kube-apiserver.yaml; then

@@ -13,6 +13,7 @@ spec:
   setUp: |
     flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*/\1/p' > planes
     for node in $(cat planes); do
+      flotilla ssh $node 'mkdir -m 700 /opt/lab-certificate && cp -p /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key /opt/lab-certificate'
       flotilla ssh $node 'cat > /opt/lab-kubeadm.yaml' <<EOF
     apiVersion: kubeadm.k8s.io/v1beta4
     kind: ClusterConfiguration
@@ -30,8 +31,15 @@ spec:
     kubectl create deployment $app --image=lab/web:v1
     kubectl expose deployment $app --port=80 --type=NodePort
     kubectl rollout status deployment/$app --timeout=120s
+  # The API servers get the certificates back that they had before the lab.
   cleanUp: |
-    for node in $(cat planes); do flotilla ssh $node 'rm -f /opt/lab-renewal /opt/lab-kubeadm.yaml; kubeadm certs renew apiserver'; done
+    for node in $(cat planes); do
+      flotilla ssh $node 'rm -f /opt/lab-renewal /opt/lab-kubeadm.yaml
+        cd /opt/lab-certificate || exit 0
+        set -e
+        if [ -s apiserver.key ]; then cp -p apiserver.key apiserver.crt /etc/kubernetes/pki; fi
+        rm -r /opt/lab-certificate'
+    done
     for attempt in $(seq 60); do kubectl get --raw /readyz && break; sleep 1; done
   steps:
     - name: predict
