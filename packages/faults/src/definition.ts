@@ -11,6 +11,7 @@ export interface FaultParameters {
   delayMs: number;
   lossPercent: number;
   ageMs: number;
+  offsetMs: number;
 }
 export type ParameterName = keyof FaultParameters;
 

@@ -273,6 +273,15 @@ const DEFINITIONS = {
     summary: "shift the target's clock",
     matches: ({ clock, etcd }) => clock ?? etcd?.faults?.clock,
     formatAmount: ({ clock, etcd }) => `${(clock ?? etcd?.faults?.clock)?.offsetMs}ms`,
+    command: defineCommand({
+      targets: ["COMPONENT"],
+      parameters: ["offsetMs"],
+      encode: ({ targets: [target = ""], offsetMs }) => ({
+        $case: "clock",
+        value: { target, pod: undefined, containers: [], offsetMs },
+      }),
+      decode: ({ clock }) => ({ targets: [clock?.target], offsetMs: clock?.offsetMs }),
+    }),
   },
   "certificate-expired": {
     summary: "make a component serve an expired certificate",

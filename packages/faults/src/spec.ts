@@ -68,6 +68,17 @@ export const PARAMETERS: Readonly<Record<ParameterName, Parameter>> = {
       parse: parseDuration,
     },
   },
+  offsetMs: {
+    flag: "--offset",
+    help: "how far the clock is ahead, such as 10m",
+    value: {
+      placeholder: "<duration>",
+      unit: "ms",
+      max: 86_400_000,
+      expected: "a duration from 1ms to 24h, such as 10m",
+      parse: parseDuration,
+    },
+  },
 };
 const PARAMETER_NAMES = Object.keys(PARAMETERS) as ParameterName[];
 

@@ -38,7 +38,8 @@ const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$
  */
 function isSimulated(name: FaultSpec["action"]): boolean {
   const { targets, encode } = getCommand(name);
-  const kind = encode({ targets: [...targets], delayMs: 1, lossPercent: 1, ageMs: 1 });
+  const amounts = { delayMs: 1, lossPercent: 1, ageMs: 1, offsetMs: 1 };
+  const kind = encode({ targets: [...targets], ...amounts });
   return supportsFault(FAULT_CAPABILITIES, { kind });
 }
 

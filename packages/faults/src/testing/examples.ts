@@ -6,6 +6,7 @@ const VALUES: Required<FaultParameters> = {
   delayMs: 1234,
   lossPercent: 7,
   ageMs: 4321,
+  offsetMs: 90_000,
 };
 
 /** Each command with the fewest arguments and with all of them, for round-trip tests. */
