@@ -2,14 +2,17 @@ import type { TLSSocket } from "node:tls";
 import { type Clock, type Random, uuid } from "@flotilla/base";
 import type { ResourceRef } from "@flotilla/rpc/api";
 import type { StreamCall, UnaryCall } from "@flotilla/rpc/transport";
-import { getCertificateCredentials, parseBearerToken } from "../http/credentials.ts";
+import { getCertificateCredentials, identify, parseBearerToken } from "../http/credentials.ts";
 import type { Call, Credentials } from "../request/call.ts";
 import { Delivery } from "../request/delivery.ts";
 import type { RequestInfo } from "../request/request-info.ts";
+import type { Certificates } from "../tls/certificates.ts";
 
 export interface CallDeps {
   clock: Clock;
   random: Random;
+  /** Undefined if the calls don't arrive over TLS. */
+  certificates?: Pick<Certificates, "current"> | undefined;
 }
 
 /** The verb, query parameters and body of the REST request that is equivalent to a gRPC request. */
@@ -34,7 +37,7 @@ const CALL_FINISHED = new DOMException("This operation was aborted", "AbortError
  * request completes.
  */
 export function createGrpcCall(
-  { clock, random }: CallDeps,
+  { clock, random, certificates }: CallDeps,
   grpc: Pick<UnaryCall | StreamCall, "headers" | "session">,
   ref: ResourceRef | undefined,
   { verb, query, body, contentType }: RestEquivalent,
@@ -45,12 +48,14 @@ export function createGrpcCall(
   // A reply can't be taken back, so one that isn't read only gives up its seats.
   const timer = delivery && clock.setTimeout(() => delivery.finish(), MAX_DELIVERY_MS);
   const { headers, session } = grpc;
+  const socket = session.socket as TLSSocket;
+  if (certificates) identify(socket, certificates.current);
 
   const call: Call = {
     info,
     query: searchParams(query),
     credentials: {
-      ...getCertificateCredentials(session.socket as TLSSocket),
+      ...getCertificateCredentials(socket),
       ...parseBearerToken(headers["authorization"]),
       ...parseImpersonation(headers),
     },

@@ -33,6 +33,7 @@ const log = {
 const deps = { clock: systemClock, random: systemRandom, log };
 
 let server: RunningServer;
+let certificates: Certificates;
 const calls: Call[] = [];
 before(async () => {
   const pair = issue(
@@ -40,11 +41,7 @@ before(async () => {
     { subject: { commonName: "server" }, altNames: ["127.0.0.1"], usages: ["server"] },
     env,
   );
-  const certificates = new Certificates(
-    deps,
-    { cert: "", key: "", ca: "" },
-    { ...pair, ca: ca.cert },
-  );
+  certificates = new Certificates(deps, { cert: "", key: "", ca: "" }, { ...pair, ca: ca.cert });
 
   const handler = async (call: Call) => {
     calls.push(call);
@@ -170,4 +167,28 @@ test("fields can't be hidden from that count behind a tag of more than 32 bits",
       ),
     /illegal tag/,
   );
+});
+
+test("an open connection loses its identity while its CA isn't trusted", async (t) => {
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, {
+    clock: systemClock,
+    dial: hotPathDial,
+    tls: { ca: ca.cert, ...issue(ca, { subject, usages: ["client"] }, env) },
+  });
+  const trusted = certificates.current;
+  t.after(() => {
+    channel.close();
+    certificates.current = trusted;
+  });
+  const getUser = async () => {
+    const request = GetRequest.create({ ref: { version: "v1", resource: "nodes", name: "a" } });
+    await assert.rejects(channel.call(ApiService.get, request));
+    return calls.pop()!.credentials.certificate?.commonName;
+  };
+
+  assert.equal(await getUser(), "jane");
+  certificates.current = { ...trusted, ca: unknownCa.cert };
+  assert.equal(await getUser(), undefined);
+  certificates.current = trusted;
+  assert.equal(await getUser(), "jane");
 });

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Logger } from "@flotilla/base";
 import type { TlsPolicy } from "@flotilla/process";
 import {
   apiErrorToGrpc,
@@ -17,7 +17,7 @@ import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
 import { rejectionLog } from "../tls/rejection-log.ts";
-import { createGrpcCall } from "./call.ts";
+import { type CallDeps, createGrpcCall } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
 import { MAX_REQUEST_BYTES, withBoundedRequests } from "./request-limits.ts";
 
@@ -27,9 +27,7 @@ import { MAX_REQUEST_BYTES, withBoundedRequests } from "./request-limits.ts";
  */
 const KEEPALIVE_MS = 10_000;
 
-interface GrpcDeps {
-  clock: Clock;
-  random: Random;
+interface GrpcDeps extends CallDeps {
   log: Logger;
   metrics: RequestMetrics;
 }
@@ -39,14 +37,11 @@ interface GrpcDeps {
  * over gRPC.
  */
 export function grpcApi(
-  { clock, random, log, metrics }: GrpcDeps,
+  { log, metrics, ...deps }: GrpcDeps,
   handler: (call: Call) => Promise<Reply>,
 ): ServiceBinding {
   const fail = (error: unknown) => apiErrorToGrpc(toStatus(error, log));
-  return bind(
-    withBoundedRequests(ApiServerService),
-    createHandlers({ clock, random }, metrics, handler, fail),
-  );
+  return bind(withBoundedRequests(ApiServerService), createHandlers(deps, metrics, handler, fail));
 }
 
 /**
@@ -59,11 +54,12 @@ export function startGrpc(
   certificates: Certificates,
   core: { handle: (call: Call) => Promise<Reply>; authenticate: (call: Call) => Promise<User> },
 ): Promise<RunningServer> {
+  const callDeps = { ...deps, certificates };
   const keepalive = { clock: deps.clock, periodMs: KEEPALIVE_MS };
   return startServer({
     address,
     tls: createServerTls(certificates, tlsPolicy, deps),
-    services: [grpcApi(deps, core.handle)],
+    services: [grpcApi(callDeps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
     maxRequestBytes: MAX_REQUEST_BYTES,
@@ -71,7 +67,7 @@ export function startGrpc(
     async authenticate(caller) {
       try {
         const user = await core.authenticate(
-          createGrpcCall(deps, caller, undefined, { verb: "", query: {} }).call,
+          createGrpcCall(callDeps, caller, undefined, { verb: "", query: {} }).call,
         );
         if (user.name === ANONYMOUS.name) throw unauthorized();
         caller.session.markAuthenticated?.();

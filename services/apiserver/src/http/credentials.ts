@@ -13,9 +13,7 @@ import type { Credentials } from "../request/call.ts";
 import { getChain, isIssuedBy, parseCertificates } from "../tls/ca-bundle.ts";
 import type { CertificateTexts } from "../tls/certificates.ts";
 
-/**
- * The identity in the certificate of a connection. It applies to all requests of the connection.
- */
+/** The identity in the certificate of a connection. */
 export type CertificateCredentials = Pick<Credentials, "certificate" | "badCertificate"> & {
   /**
    * The front proxy to which the certificate belongs, if any. It may send requests for other users.
@@ -24,7 +22,9 @@ export type CertificateCredentials = Pick<Credentials, "certificate" | "badCerti
 };
 
 const KEY = Symbol("credentials");
-type Holder = { [KEY]?: CertificateCredentials };
+/** The CAs against which those credentials were verified. */
+const TRUSTED = Symbol("trusted");
+type Holder = { [KEY]?: CertificateCredentials; [TRUSTED]?: CertificateTexts };
 
 /**
  * Returns the identity in the connection's certificate. It is read once per connection and then
@@ -38,23 +38,28 @@ export function getCertificateCredentials(socket: TLSSocket): CertificateCredent
 }
 
 /**
- * Records whether the CA for users or the CA for front proxies signed a new connection's
- * certificate. If front proxies are configured, TLS accepts both CAs.
+ * Records whether the CA for users or the CA for front proxies signed a connection's certificate.
+ * TLS accepts both, and only looks during the handshake. Upstream verifies each request, so this
+ * must be called again after the CAs have changed. Otherwise, another call does nothing.
+ * @param config undefined on a port that accepts no front proxies
  */
 export function identify(
   socket: TLSSocket,
-  { ca, frontProxyCa }: CertificateTexts,
-  config: RequestHeaderConfig,
+  trusted: CertificateTexts,
+  config?: RequestHeaderConfig,
 ): void {
-  if (frontProxyCa === undefined || !socket.authorized) return;
+  const holder = socket as Holder;
+  if (holder[TRUSTED] === trusted || !socket.authorized || socket.destroyed) return;
+  holder[TRUSTED] = trusted;
+
   const chain = getChain(socket);
   const isSignedBy = (bundle: string | undefined) =>
     bundle !== undefined && isIssuedBy(chain, parseCertificates(bundle));
   const peer = readCertificate(socket);
   const { commonName, notAfterMs } = peer.certificate ?? {};
-  (socket as Holder)[KEY] = {
-    ...(isSignedBy(ca) ? peer : { badCertificate: true }),
-    ...(commonName !== undefined && isSignedBy(frontProxyCa)
+  holder[KEY] = {
+    ...(chain.length === 0 || isSignedBy(trusted.ca) ? peer : { badCertificate: true }),
+    ...(config && commonName !== undefined && isSignedBy(trusted.frontProxyCa)
       ? { proxy: { commonName, notAfterMs, config } }
       : {}),
   };

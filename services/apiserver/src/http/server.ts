@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createSecureServer, type Http2SecureServer, type SecureServerOptions } from "node:http2";
 import type { Duplex } from "node:stream";
-import type { SecureContextOptions } from "node:tls";
+import type { SecureContextOptions, TLSSocket } from "node:tls";
 import { ConnectionLimiter, waitFor } from "@flotilla/base";
 import type { TlsPolicy } from "@flotilla/process";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
@@ -67,9 +67,11 @@ export async function startHttp(
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: MAX_HEADER_BYTES },
   } as SecureServerOptions);
 
-  certificates.onRenewed((renewed) =>
-    server.setSecureContext(secureContextOptions(renewed, config)),
-  );
+  const sockets = new Set<TLSSocket>();
+  certificates.onRenewed((renewed) => {
+    server.setSecureContext(secureContextOptions(renewed, config));
+    for (const socket of sockets) identify(socket, renewed, config.requestHeader);
+  });
   const httpHandler = new HttpHandler(
     { ...deps, connections: new ConnectionLimiter(server, clock) },
     config,
@@ -80,7 +82,6 @@ export async function startHttp(
   const logRequestError = (error: Error) => log.error("request lost", { error });
   const logRejected = rejectionLog(clock, log);
 
-  const sockets = new Set<Duplex>();
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current, config.requestHeader);

@@ -4,7 +4,7 @@ import { Agent } from "node:https";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { connect } from "node:tls";
-import { issue } from "@flotilla/pki";
+import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { eventually, until } from "@flotilla/testing";
 import { Caller } from "./caller.ts";
@@ -298,6 +298,21 @@ describe("an API server in operation", () => {
       async () => (await fingerprint()) !== before,
     );
     assert.equal((await rest.call("GET", "/version")).status, 200, "open connections stay");
+  });
+
+  test("an open connection is unauthorized while its CA is missing from --client-ca-file", async () => {
+    const file = join(harness.dir, "ca.crt");
+    const trusted = readFileSync(file, "utf8");
+    const hasStatus = (status: number) => async () =>
+      (await rest.call("GET", PATH)).status === status;
+
+    writeFileSync(file, createCa("other", { nowMs: Date.now(), random: systemRandom }).cert);
+    try {
+      await eventually("the certificate is rejected", hasStatus(401));
+    } finally {
+      writeFileSync(file, trusted);
+    }
+    await eventually("it is accepted again", hasStatus(200));
   });
 
   test("on shutdown the server fails readiness, stops listening, and waits for its watches", async () => {

@@ -24,9 +24,8 @@ export interface CertificateFiles {
 }
 
 /**
- * Holds the serving certificate and the client CAs, and reloads them if their files change. Only
- * new connections are affected. A new certificate is used only once it matches the key, since the
- * two files aren't written atomically.
+ * Holds the serving certificate and the client CAs, and reloads them if their files change. A new
+ * certificate is used only once it matches the key, since the two files aren't written atomically.
  */
 export class Certificates {
   private readonly reload: FileReload;
