@@ -18,6 +18,8 @@ export interface InjectedFault {
    * fault would overwrite the first or be healed along with it, so it is rejected.
    */
   readonly exclusive?: readonly string[];
+  /** Resources that other faults may use too, but that none may have in `exclusive`. */
+  readonly shared?: readonly string[];
   /**
    * Applies the fault. Called periodically while the fault is active, so that it also affects
    * targets that have restarted.

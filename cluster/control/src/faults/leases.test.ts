@@ -42,7 +42,7 @@ function setup(injected: InjectedFault, orphans: readonly SavedFault[] = []) {
     },
   };
   const leases = new FaultLeases(deps, orphans);
-  return { clock, disk, leases };
+  return { clock, deps, disk, leases };
 }
 
 test("a second fault on an exclusive resource is rejected and doesn't affect the first", async () => {
@@ -136,4 +136,19 @@ test("the lease doesn't expire while a request from the owner is in flight", asy
   assert.equal(seen.healed, false);
   await clock.advanceAsync(400);
   assert.equal(seen.healed, true);
+});
+
+test("faults may share a resource, but not with one that needs it for itself", async () => {
+  const { injected } = target();
+  const { deps, leases } = setup(injected);
+  const inject = (resources: Pick<InjectedFault, "exclusive" | "shared">) => {
+    deps.prepare = async () => ({ ...injected, ...resources });
+    return leases.inject(FAULT, "a test", 1000);
+  };
+
+  const sharing = [await inject({ shared: ["etcd"] }), await inject({ shared: ["etcd"] })];
+  await assert.rejects(inject({ exclusive: ["etcd"] }), /etcd already has the fault/);
+  await leases.heal(sharing.map(({ id }) => id));
+  await inject({ exclusive: ["etcd"] });
+  await assert.rejects(inject({ shared: ["etcd"] }), /etcd already has the fault/);
 });

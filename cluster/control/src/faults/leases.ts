@@ -154,9 +154,11 @@ export class FaultLeases {
     return this.respond(entry, leaseMs);
   }
 
-  private rejectConflicts({ exclusive = [] }: InjectedFault): void {
+  private rejectConflicts({ exclusive = [], shared = [] }: InjectedFault): void {
     for (const { id, owner, injected } of this.entries.values()) {
-      const taken = exclusive.find((name) => injected.exclusive?.includes(name));
+      const taken =
+        [...exclusive, ...shared].find((name) => injected.exclusive?.includes(name)) ??
+        exclusive.find((name) => injected.shared?.includes(name));
       if (taken) {
         throw new UsageError(
           `${taken} already has the fault ${id} of ${owner}, and can't have both at once`,

@@ -9,6 +9,7 @@ import {
   RangeRequest,
 } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
+import { ETCD_DATA } from "./etcd-restore.ts";
 
 const REGISTRY = "/registry/";
 const TIMEOUT_MS = 2000;
@@ -28,6 +29,8 @@ const isCorrupt = ({ value }: KeyValue): boolean =>
  */
 export class CorruptObject implements InjectedFault {
   readonly exclusive: readonly string[];
+  /** A backup from the time of this fault would bring the garbage back after it has been healed. */
+  readonly shared = [ETCD_DATA];
   private readonly key: string;
   private readonly connect: () => Promise<Pick<Channel, "call">>;
   private isApplied = false;

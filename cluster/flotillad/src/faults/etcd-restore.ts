@@ -1,6 +1,8 @@
 import { type Clock, errorMessage } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 
+/** The resource that a restore needs for itself. */
+export const ETCD_DATA = "etcd's data";
 /** Covers the writes between reading etcd's revision and pausing its members. */
 const REVISION_MARGIN = 1000;
 
@@ -41,7 +43,7 @@ type State =
  * The fault only restores its own backup, so it can't erase anything older than itself.
  */
 export class EtcdRestore implements InjectedFault {
-  readonly exclusive = ["etcd's data"];
+  readonly exclusive = [ETCD_DATA];
   private readonly ageMs: number;
   private readonly steps: RestoreSteps;
   private readonly clock: Clock;
