@@ -72,6 +72,7 @@ function toJson(status: StatusReply): object {
       restarts,
       leader,
     })),
+    ...(config?.dockerEndpoint && { dockerEndpoint: config.dockerEndpoint }),
     ...(config?.registryPort && { registry: `localhost:${config.registryPort}` }),
     ...(warnings.length > 0 ? { warnings } : {}),
   };

@@ -41,12 +41,18 @@ spec:
     mv restored/* /var/lib/etcd/
     EOF
     done
-  # After a restore without the bump, the caches are repaired by restoring the current data with it.
+  # After a restore without the bump, or of only some members, the cluster is repaired by restoring the current data with it.
   cleanUp: |
-    if flotilla ssh cp1 grep -qv mark-compacted /opt/lab-etcd/arguments; then
-      flotilla ssh cp1 etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/current.db
+    restores=$(for node in $(cat planes); do flotilla ssh $node 'cat /opt/lab-etcd/arguments 2>/dev/null || echo none'; done | sort -u)
+    if [ "$restores" != none ] && [ "$restores" != "--bump-revision=1000000 --mark-compacted" ]; then
+      # The data are those of a member that has a quorum, if any has.
+      source=cp1
       for node in $(cat planes); do
-        flotilla ssh cp1 cat /opt/lab-etcd/current.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
+        if flotilla ssh $node etcdctl --endpoints=https://127.0.0.1:2379 endpoint health; then source=$node; break; fi
+      done
+      flotilla ssh $source etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/current.db
+      for node in $(cat planes); do
+        flotilla ssh $source cat /opt/lab-etcd/current.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
       done
     fi
     # If a restore has failed halfway, the directory has the only copies of this member's data.

@@ -157,15 +157,15 @@ spec:
       claims:
         - says: Its user is in the group `kubeadm:cluster-admins`
           run: kubectl auth whoami | grep -q kubeadm:cluster-admins
+        - says: agents keep it full
+          run: if kubectl --as=ops get deployments --request-timeout=5s; then exit 1; fi
 
     - name: exempt
       command: *team
       record:
-        - {name: stillLocked, value: output, when: output == 'no', compare: exact}
         - {name: entered, value: "deployments.named('telemetry').status.readyReplicas", when: output == 'yes'}
         - {name: lockedFor, value: at.entered - at.locked}
       solution: |
-        sleep 4
         kubectl patch flowschema lab-emergency --type=merge -p '{"spec":{"matchingPrecedence":500}}'
 
     - name: end

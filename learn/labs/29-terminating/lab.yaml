@@ -9,6 +9,13 @@ spec:
   images: [web]
   observe: [pods, nodes]
   setUp: |
+    rm -f begun
+    if [ -n "$(kubectl get nodes -o jsonpath='{.items[*].spec.taints[*].key}' | grep out-of-service)" ]; then
+      echo "This lab adds and removes the taint node.kubernetes.io/out-of-service, which a node already has." >&2
+      exit 1
+    fi
+    echo yes > begun
+
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
     kind: StatefulSet
@@ -26,6 +33,7 @@ spec:
     EOF
     kubectl rollout status statefulset/db --timeout=120s
   cleanUp: |
+    [ -f begun ] || exit 0
     kubectl taint nodes --all node.kubernetes.io/out-of-service- >/dev/null 2>&1 || true
   steps:
     - name: predict

@@ -9,6 +9,13 @@ spec:
   images: [web]
   observe: [deployments, replicasets]
   setUp: |
+    rm -f begun
+    if [ -n "$(kubectl get crd widgets.lab.example --ignore-not-found -o name)" ]; then
+      echo "This lab creates and deletes the CustomResourceDefinition widgets.lab.example, which already exists." >&2
+      exit 1
+    fi
+    touch begun
+
     crd() {
       kubectl apply -f - <<EOF
     apiVersion: apiextensions.k8s.io/v1
@@ -33,7 +40,7 @@ spec:
       kubectl rollout status deployment/$name --timeout=120s
     done
   cleanUp: |
-    if kubectl get crd widgets.lab.example; then
+    if [ -f begun ] && kubectl get crd widgets.lab.example; then
       kubectl patch crd widgets.lab.example --type=merge -p '{"spec": {"conversion": {"strategy": "None", "webhook": null}}}'
       kubectl delete crd widgets.lab.example --timeout=60s
     fi

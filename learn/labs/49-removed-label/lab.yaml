@@ -9,6 +9,13 @@ spec:
   images: [web]
   observe: [pods, nodes, daemonsets]
   setUp: |
+    rm -f begun
+    if [ -n "$(kubectl get nodes -l node-role.kubernetes.io/master -o name)" ]; then
+      echo "This lab adds and removes the label node-role.kubernetes.io/master, which a node already has." >&2
+      exit 1
+    fi
+    touch begun
+
     kubectl label nodes -l node-role.kubernetes.io/control-plane node-role.kubernetes.io/master=
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
@@ -26,7 +33,7 @@ spec:
     kubectl create service nodeport router --tcp=80
     kubectl wait daemonset/router --for=jsonpath='{.status.numberAvailable}' --timeout=120s
     kubectl rollout status daemonset/router --timeout=120s
-  cleanUp: kubectl label nodes --all node-role.kubernetes.io/master-
+  cleanUp: if [ -f begun ]; then kubectl label nodes --all node-role.kubernetes.io/master-; fi
   steps:
     - name: predict
       predict:

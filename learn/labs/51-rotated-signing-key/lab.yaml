@@ -11,6 +11,12 @@ spec:
   setUp: |
     flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*/\1/p' > planes
     for node in $(cat planes); do
+      if flotilla ssh $node ls /etc/kubernetes/pki | grep -q before-fault; then
+        echo "A fault has replaced a key on $node. End it first: flotilla chaos stop --all" >&2
+        exit 1
+      fi
+    done
+    for node in $(cat planes); do
       flotilla ssh $node 'mkdir -m 700 /opt/lab-keys && cd /opt/lab-keys && cp /etc/kubernetes/pki/sa.key old.key && cp /etc/kubernetes/pki/sa.pub old.pub'
       flotilla ssh $node 'cat > /opt/lab-keys/use && chmod +x /opt/lab-keys/use' <<'EOF'
     #!/bin/sh -e

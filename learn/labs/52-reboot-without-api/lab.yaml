@@ -8,6 +8,7 @@ spec:
   needs: {realNodes: true}
   images: [web]
   setUp: |
+    : > worker
     flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' > planes
     worker=$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' --field-selector=spec.unschedulable=false -o jsonpath='{.items[0].metadata.name}')
     echo $worker > worker
@@ -23,6 +24,7 @@ spec:
       containers: [{name: static-till, image: "lab/web:v1", command: [httpd, -f, -p, "8088", -h, /www]}]
     EOF
   cleanUp: |
+    [ -s worker ] || exit 0
     flotilla ssh "$(cat worker)" rm -f /opt/lab-static-till.yaml /etc/kubernetes/manifests/lab-static-till.yaml
   steps:
     - name: predict

@@ -11,6 +11,7 @@ spec:
     app: [shop, news, mail, wiki]
   observe: [pods, nodes]
   setUp: |
+    : > worker
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
     kind: Deployment
@@ -35,7 +36,7 @@ spec:
       sleep 3
     done
     EOF
-  cleanUp: flotilla ssh "$(cat worker)" rm -f /opt/lab-watchdog
+  cleanUp: if [ -s worker ]; then flotilla ssh "$(cat worker)" rm -f /opt/lab-watchdog; fi
   steps:
     - name: predict
       predict:

@@ -9,9 +9,14 @@ spec:
   images: [web]
   values:
     app: [shop, news, mail, wiki]
-  observe: [nodes]
   setUp: |
     flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*/\1/p' > planes
+    for node in $(cat planes); do
+      if flotilla ssh $node ls /etc/kubernetes/pki | grep -q before-fault; then
+        echo "A fault has replaced a key on $node. End it first: flotilla chaos stop --all" >&2
+        exit 1
+      fi
+    done
     for node in $(cat planes); do
       flotilla ssh $node 'mkdir -m 700 /opt/lab-certificate && cp -p /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key /opt/lab-certificate'
       flotilla ssh $node 'cat > /opt/lab-kubeadm.yaml' <<EOF
@@ -52,11 +57,14 @@ spec:
 
     - name: trigger
       probes: [{name: site, everyMs: 500, http: {service: $app}}]
-      command: &connect kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o -e '^ok' -e 'certificate has expired'
+      # The nodes are read without verification, because a lab that is resumed now can't open a watch.
+      command: |
+        kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o 'certificate has expired' || true
+        kubectl get nodes --insecure-skip-tls-verify --request-timeout=3s --no-headers | awk '{ print "node " $2 }'
       record:
         - {name: expired, value: "true", when: "output.contains('expired')"}
         # Longer than the grace period for a node's heartbeats.
-        - {name: nodesReady, value: "nodes.all(n, n.is('Ready'))", when: now > at.expired + 60.0, compare: exact}
+        - {name: nodesReady, value: "!output.contains('node NotReady')", when: "now > at.expired + 60.0 && output.contains('node ')", compare: exact}
         - {name: siteAnswers, value: probe.site.ok > 0 && probe.site.silence < 3.0, compare: exact}
       solution: &shorten |
         for node in $(cat planes); do flotilla ssh $node kubeadm certs renew apiserver --config /opt/lab-kubeadm.yaml; done
@@ -65,7 +73,7 @@ spec:
           run: flotilla ssh cp1 kubeadm certs check-expiration | grep -q '^apiserver .*<invalid>'
 
     - name: fix
-      command: *connect
+      command: kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o -e '^ok' -e 'certificate has expired'
       record:
         - {name: restarts, value: &restarts "components.filter(c, c.component == 'kube-apiserver').map(c, c.restarts)"}
         - {name: restartsAfter, value: *restarts, when: output == 'ok'}

@@ -11,9 +11,15 @@ spec:
     app: [shop, news, mail, wiki]
   observe: [pods, nodes]
   setUp: |
+    : > worker
+    # With containerd, the kubelet can't limit a pod's processes. With the host's Docker, the node's ps doesn't list them.
+    if flotilla status -o json | grep -Eq '"runtime": *"containerd"|"dockerEndpoint": *"[^"]'; then
+      echo "This lab needs a cluster under Docker Compose, or one from: flotilla up --name process --runtime process" >&2
+      exit 1
+    fi
+
     # Its kubelet will limit the processes of pods, so the worker must have none of the user's.
     busy=" $(kubectl get pods -A --field-selector=metadata.namespace!=kube-system -o jsonpath='{.items[*].spec.nodeName}') "
-    : > worker
     for node in $(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' --field-selector=spec.unschedulable=false -o jsonpath='{.items[*].metadata.name}'); do
       case $busy in *" $node "*) ;; *) echo $node > worker ;; esac
     done

@@ -26,12 +26,23 @@ spec:
       printf '[Service]\nEnvironmentFile=/opt/lab-kubelet.env\n' > /etc/systemd/system/kubelet.service.d/90-lab.conf
       systemctl daemon-reload && systemctl restart kubelet"
 
+    # The class `standard` may give each volume a file system of its own. This one only creates directories.
+    kubectl create -f - <<EOF
+    apiVersion: storage.k8s.io/v1
+    kind: StorageClass
+    metadata: {name: $namespace, labels: {flotilla.dev/lab: full-disk}}
+    provisioner: flotilla.dev/local-path
+    volumeBindingMode: WaitForFirstConsumer
+    parameters:
+      nodePath: $(kubectl get storageclass standard -o jsonpath='{.parameters.nodePath}')
+      helperImage: $(kubectl get storageclass standard -o jsonpath='{.parameters.helperImage}')
+    EOF
     flotilla ssh $worker 'cat > /opt/lab-claim.yaml' <<EOF
     apiVersion: v1
     kind: PersistentVolumeClaim
     metadata: {name: logs}
     spec:
-      storageClassName: standard
+      storageClassName: $namespace
       accessModes: [ReadWriteOnce]
       resources: {requests: {storage: 100Mi}}
     EOF
@@ -80,6 +91,7 @@ spec:
     EOF
     kubectl rollout status deployment/shop --timeout=120s
   cleanUp: |
+    kubectl delete storageclass -l flotilla.dev/lab=full-disk
     if [ -s worker ]; then
       flotilla ssh "$(cat worker)" 'rm -f /etc/systemd/system/kubelet.service.d/90-lab.conf /opt/lab-kubelet.env /opt/lab-claim.yaml
         systemctl daemon-reload && systemctl restart kubelet'
