@@ -3,7 +3,7 @@
  * writes would only wait in the API server, and delay the requests of others, such as the renewals
  * of leases.
  */
-export const MAX_BATCH = 16;
+export const MAX_BATCH = 8;
 
 /**
  * Calls `fn` `count` times in batches of 1, 2, 4 … `MAX_BATCH`, and stops after the first batch

@@ -29,7 +29,7 @@ import { decisionAttributes, podSpan } from "./tracing.ts";
  * Maximum number of concurrent binds. More would only wait in the API server, and delay the
  * requests of others.
  */
-const BINDS_LIMIT = 48;
+const BINDS_LIMIT = 24;
 /** Maximum number of decisions before the event loop runs again. */
 const BURST = 16;
 

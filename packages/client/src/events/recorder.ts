@@ -61,7 +61,7 @@ const MAX_QUEUE = 1_000;
  * Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their
  * events keep up.
  */
-const MAX_BATCH = 96;
+const MAX_BATCH = 48;
 const MAX_ATTEMPTS = 12;
 const RETRY_MS = 1_000;
 const MAX_MESSAGE_CHARS = 1_024;

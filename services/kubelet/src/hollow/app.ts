@@ -12,7 +12,7 @@ import { RequestWindow } from "./window.ts";
  * The maximum number of concurrent API requests. It is enough to keep the API servers busy, and to
  * let etcd commit many writes at once.
  */
-const MAX_REQUESTS_IN_FLIGHT = 64;
+const MAX_REQUESTS_IN_FLIGHT = 32;
 
 export interface HollowNodesConfig {
   /**
