@@ -29,6 +29,6 @@ export function tuneLargeHeap(): void {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
     // With a high limit, V8 would let the memory grow to up to four times what is in use before it
     // collects.
-    setFlagsFromString("--heap-growing-percent=70");
+    setFlagsFromString("--heap-growing-percent=120");
   }, CHECK_INTERVAL_MS).unref();
 }
