@@ -113,7 +113,7 @@ back_up_etcd() {
 }
 
 # pinned_pod_is_ready: whether the pod of the symptom pinned-pod-down runs on its node. Evicted pods that are left over don't count.
-pinned_pod_is_ready() { pods_are_ready -l "app=$pinned" --field-selector "spec.nodeName=$worker,status.phase!=Failed"; }
+pinned_pod_is_ready() { pods_are_ready -l "app=$pinned" --field-selector "spec.nodeName=$worker,status.phase!=Failed,status.phase!=Succeeded"; }
 
 # Deletes the pod that needs its node's hardware. It uses --force, because a kubelet that is down can't confirm the deletion.
 replace_pinned_pod() { kubectl delete pods -l "app=$pinned" --force --grace-period=0; }

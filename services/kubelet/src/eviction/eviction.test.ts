@@ -231,6 +231,22 @@ test("a pod that writes more than the size limit of its emptyDir is evicted", as
   );
 });
 
+test("an evicted pod whose containers exit with 0 has succeeded, as upstream", async () => {
+  h.runtime.exitsCleanly.add("polite");
+  await run(
+    "polite",
+    { volumes: [{ name: "d", emptyDir: { sizeLimit: "1Mi" } }] },
+    { volumeMounts: [{ name: "d", mountPath: "/d" }] },
+  );
+  const { mounts } = h.runtime.byName("polite")!.config;
+  const { hostPath } = mounts.find(({ containerPath }) => containerPath === "/d")!;
+  writeFileSync(join(hostPath, "file"), Buffer.alloc(2 ** 21, 1));
+
+  await h.kubelet.kubelet.components.eviction.synchronize(memory(500));
+  await eventually("Succeeded", () => h.pod("polite")?.status?.phase === "Succeeded");
+  assert.equal(h.pod("polite")!.status!.reason, undefined);
+});
+
 test("a node with too little memory reports this, evicts one pod and rejects pods without requests", async () => {
   for (const name of ["small", "large"]) await run(name);
   h.runtime.memory.set("small", 10).set("large", 20);

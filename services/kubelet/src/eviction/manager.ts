@@ -207,6 +207,7 @@ export class EvictionManager {
     workers.get(pod.metadata.uid)?.terminate(graceSeconds, {
       reason: "Evicted",
       message,
+      maySucceed: true,
       disruption: isDisruption ? message : undefined,
     });
     return pod;

@@ -172,6 +172,7 @@ export class PodAdmitter {
     const worker = this.deps.workers.get(pod.metadata.uid);
     this.waiting.delete(pod.metadata.uid);
     const failure = {
+      maySucceed: true,
       reason: "Preempting",
       message: "Preempted in order to admit critical pod",
       disruption: "Pod was preempted by Kubelet to accommodate a critical pod.",

@@ -30,6 +30,12 @@ export interface PodFailure {
   /** Whether the pod failed admission. Its resources are free even before it has stopped. */
   isRejection?: boolean;
   /**
+   * Whether the pod is Succeeded, without this reason, if all its containers exit with 0 when they
+   * are stopped. Upstream computes the phase of evicted and preempted pods again at that point
+   * (SyncTerminatingPod).
+   */
+  maySucceed?: boolean;
+  /**
    * The message of the DisruptionTarget condition. Set if the pod was terminated to protect the
    * node or other pods.
    */
@@ -93,7 +99,9 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   // Otherwise its replacement would start too early, and the scheduler would reassign resources
   // that are still in use.
   const running = observed.containers.some((c) => c.state === "running");
-  const failure = running ? undefined : input.failure;
+  const hasSucceeded =
+    input.failure?.maySucceed && podPhase(pod, init, main, { terminal: true }) === "Succeeded";
+  const failure = running || hasSucceeded ? undefined : input.failure;
   const before = input.previous.phase as PodPhase | undefined;
   const outcome = isTerminalPhase(before)
     ? before!

@@ -35,6 +35,8 @@ export class FakeRuntime implements Runtime {
   readonly calls: string[] = [];
   /** Exit codes by container name. These containers exit immediately after they start. */
   readonly exits = new Map<string, number>();
+  /** The names of containers that exit with 0 when they are stopped. */
+  readonly exitsCleanly = new Set<string>();
   /** Returns the exit code of a command that is run in a container. */
   execCode: (command: string[]) => number | Promise<number> = () => 0;
   failSandbox: string | undefined;
@@ -155,7 +157,7 @@ export class FakeRuntime implements Runtime {
     const c = this.containers.get(id);
     if (!c) throw NOT_FOUND;
     this.calls.push(`stop ${c.config.metadata!.name} ${timeoutSeconds}`);
-    this.exit(id, 143);
+    this.exit(id, this.exitsCleanly.has(c.config.metadata!.name) ? 0 : 143);
   }
 
   /** Simulates the exit of a container's process. */

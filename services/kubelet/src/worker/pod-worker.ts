@@ -130,7 +130,7 @@ export class PodWorker {
   }
 
   /**
-   * Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason.
+   * Terminates the pod permanently. With a `failure`, its status says why.
    */
   terminate(graceSeconds: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
