@@ -112,7 +112,8 @@ spec:
         - {name: down, value: "true", when: "pods.ready() == 0 && pods.exists(p, p.metadata.labels.app == 'logs' && p.status.?reason.orValue('') == 'Evicted')"}
         # Longer than the transition period and the interval of the kubelet's measurements together.
         - {name: pressure, value: "nodes.named(recorded.worker).is('DiskPressure')", when: now > at.down + 25.0, compare: exact}
-        - {name: shopEvicted, value: "pods.exists(p, p.metadata.labels.app == 'shop' && p.status.?reason.orValue('') == 'Evicted')", compare: exact}
+        - {name: shopEvicted, value: "pods.exists(p, p.metadata.labels.app == 'shop' && p.is('DisruptionTarget'))", compare: exact}
+        - {name: shopPhase, value: "pods.filter(p, p.metadata.labels.app == 'shop' && p.is('DisruptionTarget'))[0].status.phase", compare: exact}
         - {name: running, value: pods.ready(), compare: exact}
         - {name: megabytes, value: int(output)}
       solution: kubectl scale deployment/logs --replicas=1
@@ -126,16 +127,16 @@ spec:
       done: "pods.size() == 1 && pods.ready() == 1 && !nodes.named(recorded.worker).is('DiskPressure')"
       solution: |
         kubectl scale deployment/logs --replicas=0
-        kubectl delete pods --field-selector=status.phase=Failed
+        kubectl delete pods --field-selector='status.phase!=Running,status.phase!=Pending'
         kubectl delete pvc logs
         kubectl wait node/"$(cat worker)" --for=condition=DiskPressure=False --timeout=120s
-        kubectl delete pods --field-selector=status.phase=Failed
+        kubectl delete pods --field-selector='status.phase!=Running,status.phase!=Pending'
 
     - name: again
       command: kubectl logs deployment/logs --tail=1
       record:
         - {name: written, value: "true", when: output == 'wrote 800 MiB'}
-        - {name: evicted, value: "pods.filter(p, p.status.?reason.orValue('') == 'Evicted').size()", when: now > at.written + 12.0, compare: exact}
+        - {name: evicted, value: "pods.filter(p, p.is('DisruptionTarget')).size()", when: now > at.written + 12.0, compare: exact}
         - {name: pressureAgain, value: "nodes.named(recorded.worker).is('DiskPressure')", compare: exact}
       solution: |
         flotilla ssh "$(cat worker)" cat /opt/lab-claim.yaml | kubectl apply -f -
