@@ -26,7 +26,7 @@ spec:
 
     # With a new token, restored members don't talk to those that are still waiting for their turn.
     rm -rf restored replaced
-    etcdutl snapshot restore received.db --data-dir=restored --initial-cluster-token="$(cksum < received.db) $*" \
+    etcdutl snapshot restore received.db --data-dir=restored --initial-cluster-token="$(sha256sum < received.db) $*" \
       $(flag name) $(flag initial-cluster) $(flag initial-advertise-peer-urls) "$@"
     echo "$*" > arguments
 

@@ -83,7 +83,7 @@ spec:
     - name: again
       # The first line changes with each new certificate.
       command: |
-        flotilla ssh cp1 cksum /etc/kubernetes/pki/apiserver.crt
+        flotilla ssh cp1 sha256sum /etc/kubernetes/pki/apiserver.crt
         kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o 'certificate has expired'
       record:
         - {name: certificate, value: "output.split('\\n')[0]", when: "output != ''"}
