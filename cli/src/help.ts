@@ -1,7 +1,14 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
+
+/** The commands that `flotilla --help` shows, by heading. */
+const COMMON_COMMANDS: Record<string, string[]> = {
+  "Run a cluster:": ["up", "status", "open", "why", "down"],
+  "Test failures:": ["kill", "chaos", "check"],
+  "Learn:": ["lab", "drill"],
+};
 
 /**
- * The headings of `flotilla --help`, in order. Each maps its commands to the arguments of an
+ * The headings of `flotilla help all`, in order. Each maps its commands to the arguments of an
  * example.
  */
 const GROUPS: Record<string, Record<string, string>> = {
@@ -31,7 +38,7 @@ const GROUPS: Record<string, Record<string, string>> = {
     pause: "worker1",
     resume: "worker1",
     restart: "kubelet@worker2",
-    chaos: "inject partition cp1 cp2 --for 30s",
+    chaos: "run etcd-leader",
   },
   "Learn:": { lab: "start 1", drill: "--level 2" },
   "Set up a multi-host cluster:": {
@@ -44,37 +51,89 @@ const GROUPS: Record<string, Record<string, string>> = {
     hosts: "up berlin madrid",
   },
   "Experimental:": { cloud: "ls instances", federation: "join demo --name fleet" },
-  "Other:": { envtest: " # the value for KUBEBUILDER_ASSETS", completion: "bash" },
+  "Other:": {
+    envtest: " # the value for KUBEBUILDER_ASSETS",
+    completion: "bash",
+    help: "chaos run",
+  },
 };
 
-/** Groups the commands in `--help` by task, and shows an example below each summary. */
-export function groupCommands(program: Command): void {
-  const examples = new Map<Command, string>();
-  for (const [heading, commands] of Object.entries(GROUPS)) {
-    for (const [name, example] of Object.entries(commands)) {
-      const command = program.commands.find((each) => each.name() === name);
-      if (command) examples.set(command.helpGroup(heading), `${program.name()} ${name} ${example}`);
-    }
-  }
-  program.commandsGroup("Other:").helpCommand("help [command]", "Show the help of a command");
+/** The names of all commands, by heading. */
+export const ALL_COMMANDS = Object.fromEntries(
+  Object.entries(GROUPS).map(([heading, commands]) => [heading, Object.keys(commands)]),
+);
 
-  const headings = Object.keys(GROUPS);
-  const order = [...examples.keys()];
+/**
+ * Sets up the program's help. `--help` shows the common commands, and `help all` shows every command
+ * by task. Both have an example below each summary.
+ */
+export function configureHelp(program: Command): void {
+  const examples = new Map(Object.values(GROUPS).flatMap((commands) => Object.entries(commands)));
+  const formatExample = (name: string) => `$ ${program.name()} ${name} ${examples.get(name)}`;
+
   const defaults = program.createHelp();
-  program.configureHelp({
-    subcommandTerm: (command) => command.name(),
-    subcommandDescription: (command) =>
-      defaults.subcommandDescription(command) +
-      (examples.has(command) ? `\n  $ ${examples.get(command)}` : ""),
-    groupItems: (all, visible, getGroup) => {
-      const rank = (item: unknown) =>
-        examples.has(item as Command) ? order.indexOf(item as Command) : order.length;
-      const groups = defaults.groupItems(
-        all,
-        visible.toSorted((a, b) => rank(a) - rank(b)),
-        getGroup,
-      );
-      return new Map([...groups].sort(([a], [b]) => headings.indexOf(a) - headings.indexOf(b)));
+  const show = (groups: Record<string, string[]>) =>
+    program.configureHelp({
+      subcommandTerm: (command) => command.name(),
+      subcommandDescription: (command) =>
+        `${defaults.subcommandDescription(command)}\n  ${formatExample(command.name())}`,
+      // Commander calls this for options too, which are listed as usual.
+      groupItems: (all, visible, getGroup) =>
+        visible.some((item) => item instanceof Option)
+          ? defaults.groupItems(all, visible, getGroup)
+          : new Map(
+              Object.entries(groups).map(([heading, names]) => [
+                heading,
+                names.flatMap((name) => visible.filter((item) => item.name() === name)),
+              ]),
+            ),
+    });
+  show(COMMON_COMMANDS);
+
+  program.helpCommand(false).addHelpText(
+    "after",
+    `
+To list all commands, run: ${program.name()} help all
+To see a command's options, run: ${program.name()} help COMMAND`,
+  );
+  program
+    .command("help [command...]")
+    .summary("Show the help of a command, or with `all`, list all commands")
+    .action((words: string[]) => {
+      if (words.join(" ") === "all") {
+        show(ALL_COMMANDS);
+        return program.configureOutput().writeOut?.(program.helpInformation());
+      }
+
+      const command = words.reduce<Command | undefined>(findCommand, program);
+      if (!command) program.error(`error: unknown command '${words.join(" ")}'`);
+      command?.outputHelp();
+    });
+}
+
+/**
+ * Lists a command's options under headings in its help. The others follow under "Options:".
+ * @param groups the long flags of each heading, without their dashes
+ */
+export function groupOptions(command: Command, groups: Record<string, string[]>): void {
+  const grouped = Object.entries(groups).flatMap(([heading, flags]) =>
+    flags.flatMap((flag) =>
+      command.options
+        .filter(({ long }) => long === `--${flag}`)
+        .map((option) => option.helpGroup(heading)),
+    ),
+  );
+
+  const defaults = command.createHelp();
+  command.configureHelp({
+    // Commander orders the headings by their first item in the first argument.
+    groupItems: (_all, visible, getGroup) => {
+      const rank = (item: unknown) => grouped.indexOf(item as Option) + 1 || grouped.length + 1;
+      const sorted = visible.toSorted((a, b) => rank(a) - rank(b));
+      return defaults.groupItems(sorted, sorted, getGroup);
     },
   });
 }
+
+const findCommand = (parent: Command | undefined, name: string): Command | undefined =>
+  parent?.commands.find((command) => [command.name(), ...command.aliases()].includes(name));

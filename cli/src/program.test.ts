@@ -50,7 +50,7 @@ const CASES: [string, number, RegExp][] = [
   [
     "--help",
     0,
-    /Manage clusters:\n +up +Create or update a cluster \(idempotent\)\n +\$ \.\/flotilla up --workers 2\n/,
+    /Run a cluster:\n +up +Create or update a cluster \(idempotent\)\n +\$ \.\/flotilla up --workers 2\n/,
   ],
   ["completion bash", 0, /complete -o default -F _flotilla flotilla/],
   ["completion zsh", 0, /compdef _flotilla flotilla/],
@@ -62,6 +62,9 @@ const CASES: [string, number, RegExp][] = [
   ["__complete -- up --runtime", 0, /^docker\nprocess\ncontainerd\n$/],
   ["--version", 0, /\d+\.\d+\.\d+/],
   ["up --help", 0, /--control-planes <n>/],
+  ["up --help", 0, /\nSize:\n +--workers <n>/],
+  ["help chaos run", 0, /^Usage: \.\/flotilla chaos run/],
+  ["help nonsense", 2, /unknown command 'nonsense'/],
   ["kill --help", 0, /etcd-leader/],
   ["nonsense", 2, /unknown command 'nonsense'/],
   ["up --workers many", 2, /Use an integer from 0 to 179/],
@@ -232,12 +235,27 @@ test("flotilla down: the context of a cluster with the same name in another stat
   assert.doesNotMatch(readFileSync(file, "utf8"), /flotilla-a/);
 });
 
-test("flotilla --help: every command has a group and an example", async () => {
+test("flotilla --help: shows ten commands, and how to list the others", async () => {
   const { text } = await cli("--help");
+  assert.equal(text.match(/\$ \.\/flotilla /g)?.length, 10);
+  assert.match(text, /run: \.\/flotilla help all\n/);
+});
+
+test("flotilla up --help: only the options that all commands have are outside of a group", async () => {
+  const [, ungrouped = ""] = (await cli("up", "--help")).text.split("\nOptions:\n");
+  assert.deepEqual(ungrouped.match(/(?<=^ +(?:-\w, )?--)[\w-]+/gm), [
+    "name",
+    "state-dir",
+    "kubeconfig",
+    "output",
+    "help",
+  ]);
+});
+
+test("flotilla help all: every command has a group and an example", async () => {
+  const { text } = await cli("help", "all");
   assert.doesNotMatch(text, /^Commands:/m);
-  const commands = (await cli("__complete")).text
-    .split("\n")
-    .filter((word) => /^[a-z]/.test(word) && word !== "help");
+  const commands = (await cli("__complete")).text.split("\n").filter((word) => /^[a-z]/.test(word));
   for (const name of commands) assert.ok(text.includes(`$ ./flotilla ${name} `), name);
 });
 

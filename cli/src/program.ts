@@ -21,7 +21,7 @@ import { nodeExecCommands } from "./commands/node-exec.ts";
 import { snapshotCommands } from "./commands/snapshot.ts";
 import { timelineCommand } from "./commands/timeline.ts";
 import { type ContextOptions, createContext } from "./create-context.ts";
-import { groupCommands } from "./help.ts";
+import { configureHelp } from "./help.ts";
 
 /** Adds all commands. */
 function addCommands(program: Command, context: Context): void {
@@ -48,7 +48,7 @@ function addCommands(program: Command, context: Context): void {
   hostCommands(program, context);
   envtestCommand(program, context);
   completionCommands(program, context);
-  groupCommands(program);
+  configureHelp(program);
 }
 
 /** Returns all commands without running any. The CLI reference is generated from them. */

@@ -18,12 +18,40 @@ import type { ClusterFlags } from "@flotilla/cluster-spec/gen/fields.ts";
 import { common, count, DISCARD_HELP } from "@flotilla/portable-commands/common.ts";
 import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
+import { groupOptions } from "../help.ts";
 import { addClusterFlags } from "./cluster-flags.ts";
 import { buildClusterRequest, type ConfigFile, readConfigFile } from "./cluster-request.ts";
 import { kubeadmSteps, nextSteps } from "./next-steps.ts";
 import { noteOtherBuild, updateBuild } from "./update-build.ts";
 
 const DEFAULT_TIMEOUT_SECONDS = 120;
+
+/** The headings of `up --help`, with their flags. */
+const OPTION_GROUPS = {
+  "Size:": ["workers", "control-planes", "hollow-nodes", "cpus", "memory", "disk-size"],
+  "Kind of cluster:": ["config", "from", "runtime", "upstream", "failover", "blank"],
+  "Networking:": ["api-port", "services-port", "node-ports", "registry", "proxy-mode"],
+  "Component settings:": [
+    "feature-gates",
+    "etcd-flag",
+    "apiserver-flag",
+    "controller-manager-flag",
+    "scheduler-flag",
+    "kubelet-flag",
+    "kube-proxy-flag",
+    "load-balancer-flag",
+    "tracing",
+    "grpc-transport",
+  ],
+  "Starting and updating:": [
+    "timeout",
+    "update-build",
+    "no-install",
+    "allow-host-access",
+    "discard",
+  ],
+  "Experimental:": ["cloud", "federation"],
+};
 
 interface UpOptions extends CommonOptions, ClusterFlags {
   config?: string;
@@ -37,7 +65,7 @@ interface UpOptions extends CommonOptions, ClusterFlags {
 
 /** Adds the command `up`. */
 export function upCommand(program: Command, context: Context): void {
-  addClusterFlags(common(program.command("up")))
+  const command = addClusterFlags(common(program.command("up")))
     .summary("Create or update a cluster (idempotent)")
     .description(
       "Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.",
@@ -70,6 +98,7 @@ export function upCommand(program: Command, context: Context): void {
       DEFAULT_TIMEOUT_SECONDS,
     )
     .action((options) => up(context, options));
+  groupOptions(command, OPTION_GROUPS);
 }
 
 /** Runs `flotilla up`, and resolves when the cluster is ready. */

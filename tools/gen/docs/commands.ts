@@ -1,5 +1,6 @@
 // Formats the commands of the CLI as Markdown, from the same definitions as `--help`.
 import { type Command, Help } from "commander";
+import { ALL_COMMANDS } from "../../../cli/src/help.ts";
 import { commandTree } from "../../../cli/src/program.ts";
 import { hostCommands } from "../../../cluster/bootstrap/src/host-commands.ts";
 import { addVerbosityOption } from "../../../cluster/bootstrap/src/run-command.ts";
@@ -101,9 +102,12 @@ export function commandSections(): string {
     printErr: console.error,
   });
 
-  const groups = program
-    .createHelp()
-    .groupItems([...program.commands], listSubcommands(program), (command) => command.helpGroup());
+  const groups = new Map(
+    Object.entries(ALL_COMMANDS).map(([heading, names]) => [
+      heading,
+      names.flatMap((name) => listSubcommands(program).filter((each) => each.name() === name)),
+    ]),
+  );
   const link = (command: Command) =>
     `[${command.name()}](#${getCommandPath(command).replaceAll(" ", "-")})`;
   const overview = [...groups]
