@@ -15,7 +15,7 @@ const COMMANDS: LabCommand[] = [
     summary: "list the labs in the suggested order, with your progress",
   },
   { usage: "start <lab>", summary: "set up and start a lab, given its number, name or directory" },
-  { usage: "check", summary: "show your progress and the next step" },
+  { usage: "status", summary: "show your progress and the next step" },
   { usage: "answer <answers...>", summary: "answer questions: leader=cp2 seconds=1" },
   { usage: "hint", summary: "show the next hint for this step" },
   { usage: "reset", summary: "restart the current lab" },
@@ -52,7 +52,9 @@ export function labCommands(program: Command, context: Context): void {
       .option("--language <language>", "en or es (default: from your locale)");
     const name = command.name() as LabOptions["subcommand"];
     if (name === "ls") command.alias("list");
-    if (name === "check") command.option("-w, --watch", "keep checking until the lab is done");
+    if (name === "status") {
+      command.option("-w, --watch", "follow your progress until the lab is done");
+    }
     if (name === "results") {
       command.option(
         "--file <file>",

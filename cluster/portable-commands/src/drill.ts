@@ -82,7 +82,7 @@ export function drillCommands(
       );
     });
 
-  const add = (action: "status" | "hint" | "check" | "give-up" | "topics", summary: string) =>
+  const add = (action: "status" | "hint" | "give-up" | "topics", summary: string) =>
     drillSubcommand(drill, action, summary).action((options) => run({ action }, options));
   const addReplacing = (action: "next" | "reset" | "stop", summary: string) =>
     drillSubcommand(drill, action, summary)
@@ -93,7 +93,9 @@ export function drillCommands(
 
   add("status", "Show the ticket, your hints and your points, or the debrief").alias("ticket");
   add("hint", "Buy the next hint for 10 points");
-  add("check", "Grade your repair, and exit with 1 if it fails").alias("submit");
+  drillSubcommand(drill, "submit", "Grade your repair, and exit with 1 if it fails").action(
+    (options) => run({ action: "check" }, options),
+  );
   drillSubcommand(
     drill,
     "answer <numbers...>",

@@ -22,7 +22,7 @@ test("why and the timeline are locked until the learner gives up, and the debrie
   );
   await cluster.kubectl("label", "serviceaccount", "default", "seen=yes");
   await ok(...cluster.command(["ssh", "worker1", "true"]), { env: cluster.environment });
-  assert.equal((await drill("check")).code, 1);
+  assert.equal((await drill("submit")).code, 1);
   await cluster.kubectl("label", "node", "worker1", "left=behind");
   await succeeds("reset");
   assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "node/worker1\n");
@@ -34,7 +34,7 @@ test("why and the timeline are locked until the learner gives up, and the debrie
   assert.deepEqual(actions, [
     patches[0],
     "ssh worker1 true",
-    "drill check",
+    "drill submit",
     patches[1],
     "drill reset",
   ]);

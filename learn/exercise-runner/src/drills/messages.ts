@@ -24,7 +24,7 @@ const EN = {
     "These reports have come in at different times, so one problem may now hide another:",
   applicationTitle: "The application",
   instructions: (namespace: string, mayBeSeveral: boolean) =>
-    `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. ${mayBeSeveral ? "There may be more than one cause." : "There is one cause."} When everything works again, run \`flotilla drill check\`. Your repair must survive a restart and destroy nothing. If you create an object again, keep its name. Whatever the ticket says, the cluster broke only seconds ago, so a failed node may look Ready for another minute.`,
+    `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. ${mayBeSeveral ? "There may be more than one cause." : "There is one cause."} When everything works again, run \`flotilla drill submit\`. Your repair must survive a restart and destroy nothing. If you create an object again, keep its name. Whatever the ticket says, the cluster broke only seconds ago, so a failed node may look Ready for another minute.`,
   help: `If you are stuck: \`flotilla drill hint\` (−${POINTS.hint} points), \`flotilla drill reset\` or \`flotilla drill give-up\`.`,
   examHelp: "To skip this drill: `flotilla drill give-up`.",
   standing: (points: number, time: string) =>
@@ -68,7 +68,7 @@ const EN = {
   task: {
     title: (seed: number, level: number) => `Task ${seed} (level ${level})`,
     instructions: (namespace: string) =>
-      `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. Nothing is broken, and the shop must keep working. When you are done, run \`flotilla drill check\`. It tests how the cluster behaves, also after deleting the pods.`,
+      `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. Nothing is broken, and the shop must keep working. When you are done, run \`flotilla drill submit\`. It tests how the cluster behaves, also after deleting the pods.`,
     incomplete: "The task isn't done yet. This check was free.",
     rejected: `It worked at first, but that isn't enough (−${POINTS.rejection} points). If you can't undo a change, run \`flotilla drill reset\`.`,
     solution: "One way to do it:",
@@ -106,7 +106,7 @@ const EN = {
   alreadyRepaired:
     "your repair has passed, and only the causes remain to be named; see the choices with: flotilla drill status",
   repairFirst:
-    "repair the cluster before you name the causes; when it works, run: flotilla drill check",
+    "repair the cluster before you name the causes; when it works, run: flotilla drill submit",
   noChoice: (count: number) =>
     `pick at least one number from 1 to ${count}; see the choices with: flotilla drill status`,
   noMoreHints: "there are no more hints for now; if you are stuck: flotilla drill give-up",
@@ -157,7 +157,7 @@ const ES: Messages = {
     "Estos avisos han llegado en momentos distintos, así que ahora un problema puede ocultar otro:",
   applicationTitle: "La aplicación",
   instructions: (namespace, mayBeSeveral) =>
-    `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. ${mayBeSeveral ? "Puede haber más de una causa." : "Hay una sola causa."} Cuando todo vuelva a funcionar, ejecuta \`flotilla drill check\`. Tu reparación debe sobrevivir a un reinicio y no destruir nada. Si vuelves a crear un objeto, conserva su nombre. Diga lo que diga el ticket, el clúster se averió hace solo unos segundos, así que un nodo caído puede parecer Ready durante un minuto más.`,
+    `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. ${mayBeSeveral ? "Puede haber más de una causa." : "Hay una sola causa."} Cuando todo vuelva a funcionar, ejecuta \`flotilla drill submit\`. Tu reparación debe sobrevivir a un reinicio y no destruir nada. Si vuelves a crear un objeto, conserva su nombre. Diga lo que diga el ticket, el clúster se averió hace solo unos segundos, así que un nodo caído puede parecer Ready durante un minuto más.`,
   help: `Si te atascas: \`flotilla drill hint\` (−${POINTS.hint} puntos), \`flotilla drill reset\` o \`flotilla drill give-up\`.`,
   examHelp: "Para saltarte este simulacro: `flotilla drill give-up`.",
   standing: (points, time) =>
@@ -201,7 +201,7 @@ const ES: Messages = {
   task: {
     title: (seed, level) => `Tarea ${seed} (nivel ${level})`,
     instructions: (namespace) =>
-      `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. No hay nada roto, y la tienda debe seguir funcionando. Cuando termines, ejecuta \`flotilla drill check\`. Comprueba cómo se comporta el clúster, también tras eliminar los pods.`,
+      `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. No hay nada roto, y la tienda debe seguir funcionando. Cuando termines, ejecuta \`flotilla drill submit\`. Comprueba cómo se comporta el clúster, también tras eliminar los pods.`,
     incomplete: "La tarea aún no está hecha. Esta comprobación no resta puntos.",
     rejected: `Al principio funcionaba, pero no basta (−${POINTS.rejection} puntos). Si no puedes deshacer un cambio, ejecuta \`flotilla drill reset\`.`,
     solution: "Una forma de hacerlo:",
@@ -237,7 +237,7 @@ const ES: Messages = {
   alreadyRepaired:
     "tu reparación es válida y solo falta señalar las causas; mira las opciones con: flotilla drill status",
   repairFirst:
-    "repara el clúster antes de señalar las causas; cuando funcione, ejecuta: flotilla drill check",
+    "repara el clúster antes de señalar las causas; cuando funcione, ejecuta: flotilla drill submit",
   noChoice: (count) =>
     `elige al menos un número del 1 al ${count}; mira las opciones con: flotilla drill status`,
   noMoreHints: "por ahora no hay más pistas; si te atascas: flotilla drill give-up",

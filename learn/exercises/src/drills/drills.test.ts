@@ -322,7 +322,7 @@ describe("the view", () => {
     assert.ok(view.state === "finished");
     assert.deepEqual(
       view.debrief.actions.map(({ text }) => text),
-      ["at 10000", "drill check", "at 70000"],
+      ["at 10000", "drill submit", "at 70000"],
     );
   });
 });

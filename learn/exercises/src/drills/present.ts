@@ -158,7 +158,7 @@ function toAction(entry: DrillEntry): Action | undefined {
   if (entry.type === "hinted") return { atMs, text: "drill hint" };
   if (entry.type === "reset") return { atMs, text: "drill reset" };
   if (entry.type !== "checked") return undefined;
-  return { atMs, text: "drill check", ...(entry.failed && { failed: true }) };
+  return { atMs, text: "drill submit", ...(entry.failed && { failed: true }) };
 }
 
 /** Returns the topics that have causes, with the learner's progress. */

@@ -120,7 +120,7 @@ export function labInDashboard(cluster: DashboardCluster): void {
       assert.match(shown!, /You predicted 99In your run it was [.\d]+ different/);
       assert.match(shown!, new RegExp(`The leader was ${leader}, and now it is cp\\d`));
 
-      const state = JSON.parse((await cluster.tryFlotilla(["lab", "check", "-o", "json"])).stdout);
+      const state = JSON.parse((await cluster.tryFlotilla(["lab", "status", "-o", "json"])).stdout);
       assert.deepEqual([state.lab, state.step], ["leader-election", "return"]);
       assert.match(
         await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]),

@@ -54,7 +54,7 @@ export function labsSuite(cluster: TestCluster): void {
     }
   });
 
-  test("a learner uses the CLI: start, answer, hint, check, results, stop", async () => {
+  test("a learner uses the CLI: start, answer, hint, status, results, stop", async () => {
     const lab = (...args: string[]) =>
       cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
     const started = await lab("start", "leader-election");
@@ -62,11 +62,13 @@ export function labsSuite(cluster: TestCluster): void {
     assert.match(started.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
     assert.match(started.stdout, /Atajos de failover: early-election, proposal-retry/);
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
-    assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
+    assert.match((await lab("status")).stdout, /Queda una pregunta por responder/);
     assert.equal((await lab("answer", "leader=cp9")).code, 1);
     const leader = await cluster.waitForLeader("etcd");
-    assert.equal((await lab("answer", `leader=${leader.node}`)).code, 0);
-    assert.match((await lab("check")).stdout, /✓ Encuentra al líder[\s\S]*Paso 2 de 4: Predice/);
+    const answered = await lab("answer", `leader=${leader.node}`);
+    assert.equal(answered.code, 0);
+    assert.match(answered.stdout, /✓ Encuentra al líder[\s\S]*Paso 2 de 4: Predice/);
+    assert.match((await lab("status")).stdout, /Paso 2 de 4: Predice/);
     const file = join(cluster.home, "ana.json");
     assert.equal((await lab("results", "--file", file)).code, 0);
     const verified = await lab("verify", file);

@@ -1,6 +1,6 @@
 import type { Command } from "./command.ts";
 import { follow } from "./follow.ts";
-import { answer, check, hint } from "./learn.ts";
+import { answer, hint, status } from "./learn.ts";
 import { ls, reset, start, stop } from "./lifecycle.ts";
 import { results, verify } from "./results.ts";
 import { test } from "./test.ts";
@@ -9,7 +9,7 @@ import { test } from "./test.ts";
 export const COMMANDS = {
   ls,
   start,
-  check,
+  status,
   answer,
   hint,
   reset,

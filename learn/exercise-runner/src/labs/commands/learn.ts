@@ -17,7 +17,7 @@ import type { Journal } from "../record/journal.ts";
 import { ProgressTracker } from "../run/progress-tracker.ts";
 import { watch } from "../run/watch.ts";
 import type { Screen } from "../screen/screen.ts";
-import type { Command } from "./command.ts";
+import type { Command, CommandDeps } from "./command.ts";
 
 /** How long a one-shot check observes the cluster before it reports a step as incomplete. */
 const OBSERVE_MS = 1_500;
@@ -35,7 +35,7 @@ function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal }
  * Prints completed steps and what the current step requires. Exits with 0 only if the lab is
  * complete.
  */
-export const check: Command = async ({ labEnv, screen, input, signal }) => {
+export const status: Command = async ({ labEnv, screen, input, signal }) => {
   const { found, journal } = open(labEnv);
   const { config } = labEnv;
   const steps = found.lab.spec.steps.length;
@@ -50,12 +50,12 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
     return finished ? 0 : 1;
   }
 
-  const { missing, unobserved, load } = await checkOnce(labEnv, found, journal);
+  const result = await checkOnce(labEnv, found, journal);
   const run = replay(found.lab, journal.read());
   if (config.json) {
     const names = found.lab.spec.steps.map(({ name }) => name);
     screen.raw(
-      `${JSON.stringify({ lab: found.lab.name, step: names[run.step] ?? null, done: names.slice(0, run.step), missing }, null, 2)}\n`,
+      `${JSON.stringify({ lab: found.lab.name, step: names[run.step] ?? null, done: names.slice(0, run.step), missing: result.missing }, null, 2)}\n`,
     );
     return run.step === steps ? 0 : 1;
   }
@@ -63,6 +63,13 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   printProgress(labEnv, screen, found, before, run);
   if (run.step === steps) return 0;
 
+  printMissing(screen, found, run, result);
+  return 1;
+};
+
+/** Says why the current step isn't complete. */
+function printMissing(screen: Screen, found: FoundLab, run: Run, result: CheckResult): void {
+  const { missing, unobserved, load } = result;
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
     const text =
@@ -73,8 +80,7 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   }
   if (load.isBusy) screen.printMarkdown(screen.messages.busy(load));
   if (found.lab.spec.steps[run.step]?.probes.length) screen.printMarkdown(screen.messages.measured);
-  return 1;
-};
+}
 
 interface CheckResult {
   missing: ReturnType<ProgressTracker["missing"]>;
@@ -147,8 +153,26 @@ function printProgress(
   }
 }
 
+/** Prints the next step if an accepted answer has completed this one, and else what it still needs. */
+async function leadOn(
+  { labEnv, screen }: CommandDeps,
+  found: FoundLab,
+  journal: Journal,
+  before: Run,
+): Promise<void> {
+  const result = await checkOnce(labEnv, found, journal);
+  const run = replay(found.lab, journal.read());
+  if (run.step > before.step) {
+    printProgress(labEnv, screen, found, before, run);
+  } else {
+    printMissing(screen, found, run, result);
+    screen.printMarkdown(screen.messages.seeStatus);
+  }
+}
+
 /** Answers questions of the current step: `flotilla lab answer leader=cp2 seconds=1`. */
-export const answer: Command = async ({ labEnv, screen }) => {
+export const answer: Command = async (deps) => {
+  const { labEnv, screen } = deps;
   const { found, journal } = open(labEnv);
   const run = replay(found.lab, journal.read());
   const { predict = [], ask = [] } = found.lab.spec.steps[run.step] ?? {};
@@ -171,6 +195,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
 
   if (submitted.length === 0) {
     screen.printMarkdown(screen.messages.predicted);
+    await leadOn(deps, found, journal, run);
     return 0;
   }
 
@@ -190,21 +215,21 @@ export const answer: Command = async ({ labEnv, screen }) => {
   );
   const isGraded = graded.every(({ actual }) => actual !== undefined);
 
-  screen.printMarkdown(
-    wrong.length > 0
-      ? screen.messages.wrong
-      : isGraded
-        ? screen.messages.right
-        : screen.messages.ungraded,
-  );
-  return wrong.length > 0 ? 1 : 0;
+  if (wrong.length > 0) {
+    screen.printMarkdown(screen.messages.wrong);
+    return 1;
+  }
+
+  screen.printMarkdown(isGraded ? screen.messages.right : screen.messages.ungraded);
+  await leadOn(deps, found, journal, run);
+  return 0;
 };
 
 /** Prints the next hint for the current step, after those already shown. */
 export const hint: Command = async ({ labEnv, screen }) => {
   const { found, journal } = open(labEnv);
   const step = found.lab.spec.steps[replay(found.lab, journal.read()).step];
-  if (!step) return check({ labEnv, screen, input: process.stdin, signal: AbortSignal.abort() });
+  if (!step) return status({ labEnv, screen, input: process.stdin, signal: AbortSignal.abort() });
   journal.append([{ atMs: labEnv.deps.clock.now(), type: "hinted", step: step.name }]);
   screen.hints(found, replay(found.lab, journal.read()), "all");
   return 0;

@@ -17,6 +17,7 @@ export interface Messages {
   right: string;
   predicted: string;
   ungraded: string;
+  seeStatus: string;
   noQuestion: (name: string, known: string) => string;
   compared: (answer: string, actual: string, right: boolean) => string;
   finished: (minutes: string) => string;
@@ -57,7 +58,7 @@ export const MESSAGES: Record<Language, Messages> = {
       `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
     secondTerminal:
       "Open a second terminal for your commands. This one tracks your progress until you press Ctrl-C.",
-    watchAgain: "The lab is still running. Continue with `flotilla lab check --watch`.",
+    watchAgain: "The lab is still running. Continue with `flotilla lab status --watch`.",
     step: (number, of) => `Step ${number} of ${of}`,
     askHint: "(Type ? and Enter for a hint.)",
     noHints: "There are no more hints for this step.",
@@ -66,6 +67,7 @@ export const MESSAGES: Record<Language, Messages> = {
     right: "That's right. Your answer is noted.",
     predicted: "Your prediction is noted. You will compare it with the result later.",
     ungraded: "Your answer is noted. It will be checked when you complete the rest of this step.",
+    seeStatus: "`flotilla lab status` shows this step again, or the next one when you are done.",
     noQuestion: (name, known) =>
       `this step has no question "${name}"; its questions: ${known || "none"}`,
     compared: (answer, actual, right) =>
@@ -83,7 +85,7 @@ export const MESSAGES: Record<Language, Messages> = {
     busy: (load) =>
       `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
     measured:
-      "This step takes measurements while you work. Keep `flotilla lab check --watch` open in a second terminal.",
+      "This step takes measurements while you work. Keep `flotilla lab status --watch` open in a second terminal.",
     stopped: "Lab stopped. The cluster has been restored to its previous state.",
     nothingToStop: "No lab is running.",
     written: (file) => `Your results are in ${file}. Give this file to your teacher.`,
@@ -140,7 +142,7 @@ export const MESSAGES: Record<Language, Messages> = {
       `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
     secondTerminal:
       "Abre otra terminal para tus comandos. Esta sigue tu progreso hasta que pulses Ctrl-C.",
-    watchAgain: "Continúa con `flotilla lab check --watch`. La práctica se queda como está.",
+    watchAgain: "Continúa con `flotilla lab status --watch`. La práctica se queda como está.",
     step: (number, of) => `Paso ${number} de ${of}`,
     askHint: "(Escribe ? y pulsa Intro para ver una pista.)",
     noHints: "No hay más pistas para este paso.",
@@ -150,6 +152,7 @@ export const MESSAGES: Record<Language, Messages> = {
     predicted: "Tu predicción queda anotada. Más adelante verás qué ha hecho tu propia ejecución.",
     ungraded:
       "Tu respuesta queda anotada. Se podrá comprobar cuando hayas hecho el resto de este paso.",
+    seeStatus: "`flotilla lab status` muestra otra vez este paso, o el siguiente cuando termines.",
     noQuestion: (name, known) =>
       `este paso no tiene la pregunta "${name}"; pide ${known || "nada"}`,
     compared: (answer, actual, right) =>
@@ -168,7 +171,7 @@ export const MESSAGES: Record<Language, Messages> = {
     busy: ({ cores, perCore, peakPerCore, lateMs }) =>
       `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(lateMs)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
     measured:
-      "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
+      "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab status --watch` en otra terminal.",
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",
     written: (file) =>
