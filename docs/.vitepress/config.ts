@@ -79,9 +79,14 @@ export default defineConfig({
     theme: { light: "github-light-high-contrast", dark: "github-dark-high-contrast" },
     config: (markdown) => void markdown.use(resolveLinks).use(plainMarkdown),
   },
+  // The first page offers three paths, and the sidebar would put ninety links beside them.
+  transformPageData({ relativePath, frontmatter }) {
+    if (relativePath === "index.md") Object.assign(frontmatter, { sidebar: false, next: false });
+  },
   themeConfig: {
     nav: [
       { text: "Getting started", link: "/getting-started" },
+      { text: "All pages", link: "/contents" },
       { text: "CLI", link: "/reference/cli" },
       // The site is published in the docs directory of the playground.
       { text: "Playground", link: "/../", target: "_self" },

@@ -8,6 +8,7 @@ import type { DefaultTheme } from "vitepress";
 
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const INDEX = "docs/README.md";
+const CONTENTS = "docs/contents.md";
 
 const readTokens = (path: string): Token[] => marked.lexer(readFileSync(join(ROOT, path), "utf8"));
 
@@ -52,18 +53,18 @@ export function getPagePath(document: string): string {
 }
 
 /**
- * Returns the sidebar, which has the sections and list items of the index. Collapsible sections
+ * Returns the sidebar, which has the sections and list items of contents.md. Collapsible sections
  * would fail the accessibility test.
  */
 export function sidebar(): DefaultTheme.SidebarItem[] {
   const sections: { text: string; items: DefaultTheme.SidebarItem[] }[] = [];
-  for (const token of readTokens(INDEX)) {
+  for (const token of readTokens(CONTENTS)) {
     if (token.type === "heading" && token.depth === 2) {
       sections.push({ text: token.text, items: [] });
     }
     if (token.type !== "list") continue;
     for (const { href, text } of linksIn([token])) {
-      const target = linkTarget(INDEX, href);
+      const target = linkTarget(CONTENTS, href);
       sections.at(-1)?.items.push({ text, link: target ? `/${getPagePath(target)}` : href });
     }
   }

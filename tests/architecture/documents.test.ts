@@ -58,12 +58,12 @@ test("each workspace has a README that is linked from ARCHITECTURE.md and links 
   assert.deepEqual(missing, []);
 });
 
-test("docs/README.md links to every page in docs/", () => {
+test("docs/contents.md links to every page in docs/", () => {
   const listed = new Set(
-    parseReferences(documents.get("docs/README.md")!).links.map((link) => join("docs", link)),
+    parseReferences(documents.get("docs/contents.md")!).links.map((link) => join("docs", link)),
   );
   const missing = [...documents.keys()].filter(
-    (path) => path.startsWith("docs/") && path !== "docs/README.md" && !listed.has(path),
+    (path) => path.startsWith("docs/") && path !== "docs/contents.md" && !listed.has(path),
   );
   assert.deepEqual(missing, []);
 });

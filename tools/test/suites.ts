@@ -9,7 +9,7 @@ export const SUITES = {
   "bug-reports": "`flotilla check` on rebuilds of public bug reports, with real servers",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
   cloud: "a cluster with the simulated cloud provider",
-  compose: "docker-compose.yml, with all experiments and five labs",
+  compose: "docker-compose.yml, with the README's commands, all experiments and five labs",
   databases:
     "the verdicts of examples/databases and of `flotilla check`, with real databases and message brokers",
   drills:

@@ -39,6 +39,9 @@ const env = {
 export const compose = (...args: string[]) => ok("docker-compose", args, { env });
 /** Runs `./flotilla` as it runs in a clone that has no build. */
 export const flotillaFromHost = (...args: string[]) => ok("deploy/in-compose.sh", args, { env });
+/** Like `flotillaFromHost`, but resolves to the exit code too, and waits for long commands. */
+export const runFromHost = (args: string[]) =>
+  run("deploy/in-compose.sh", args, { env, timeoutMs: STARTUP_TIMEOUT_MS });
 /** Runs the host's kubectl, which reaches the cluster through its published port. */
 export const kubectl = (...args: string[]) =>
   ok(clients.kubectl(), ["--request-timeout=10s", ...args], {
