@@ -18,7 +18,7 @@ const EXPECTED: [command: RegExp, output: RegExp, code?: number][] = [
   [/ open /, /^http:\/\/127\.0\.0\.1:\d+\//],
   [/ chaos run /, /^PASSED: .*writes/m],
   [/ lab start /, /Step 1 of/],
-  [/ lab stop$/, /as it was before/],
+  [/ lab stop$/, /restored to its previous state/],
   [/ check /, /no-prestop \(web\), proved/, 1],
 ];
 
