@@ -16,7 +16,7 @@ const EXPECTED: [command: RegExp, output: RegExp, code?: number][] = [
   [/ get nodes$/, /(?:\sReady\s.*){6}/s],
   [/ get pods /, /etcd-cp3\s+1\/1\s+Running/],
   [/ open /, /^http:\/\/127\.0\.0\.1:\d+\//],
-  [/ chaos run /, /^PASSED: .*writes/m],
+  [/ chaos run /, /^PASSED: .*^ +writes since the fault/ms],
   [/ lab start /, /Step 1 of/],
   [/ lab stop$/, /restored to its previous state/],
   [/ check /, /no-prestop \(web\), proved/, 1],
