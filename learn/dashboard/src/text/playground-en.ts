@@ -1,7 +1,7 @@
 /** The playground's strings. playground-es.ts has the Spanish ones. */
 export const playgroundEn = {
   title: "About Flotilla",
-  about: "A real Kubernetes control plane runs in this tab.",
+  about: "A real control plane runs in this tab. Containers are simulated.",
   docs: "Documentation",
   install: "Install",
   source: "Source",

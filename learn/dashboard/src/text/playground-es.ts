@@ -2,7 +2,7 @@ import type { playgroundEn } from "./playground-en.ts";
 
 export const playgroundEs: typeof playgroundEn = {
   title: "Sobre Flotilla",
-  about: "En esta pestaña se ejecuta un plano de control de Kubernetes real.",
+  about: "Aquí se ejecuta un plano de control real. Los contenedores son simulados.",
   docs: "Documentación",
   install: "Instalar",
   source: "Código fuente",
