@@ -4,7 +4,7 @@ import { latestIncidents } from "../incidents/incidents.ts";
 import { nonBreaking } from "../incidents/non-breaking.tsx";
 import { incidentSentences } from "../incidents/sentences.ts";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { countActiveMembers, type Fleet, hasRaftTraces } from "../state/fleet.ts";
+import { countActiveMembers, type Fleet, hasRaftTraces, isLeaderUnknown } from "../state/fleet.ts";
 import { clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
 import { judgeApplication } from "./application-health.ts";
@@ -47,7 +47,9 @@ export function Headline() {
   const etcd = sentence(fleet, cluster?.state, texts);
   const quorum = fleet.leader
     ? texts.now.quorum(countActiveMembers(fleet), members.length)
-    : texts.now.noWrites;
+    : isLeaderUnknown(fleet)
+      ? texts.now.silentMember
+      : texts.now.noWrites;
 
   return (
     <section
@@ -139,8 +141,9 @@ function assessHealth(
   fleet: Fleet,
   members: number,
   isStarting: boolean,
-): "starting" | "healthy" | "degraded" | "down" {
+): "starting" | "healthy" | "degraded" | "down" | "unknown" {
   if (isStarting) return "starting";
+  if (isLeaderUnknown(fleet)) return "unknown";
   if (fleet.leader === undefined) return "down";
   return countActiveMembers(fleet) < members ? "degraded" : "healthy";
 }
@@ -150,6 +153,7 @@ function sentence(fleet: Fleet, state: string | undefined, texts: Texts): string
   if (state === "stopped") return texts.now.stopped;
   if (state === "starting") return texts.now.starting;
   if (fleet.leader) return texts.now.leads(fleet.leader);
+  if (isLeaderUnknown(fleet)) return texts.now.unknownLeader;
   return fleet.controlPlanes.some(({ member }) => member?.role === "candidate")
     ? texts.now.electing
     : texts.now.noLeader;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, MemberEntry, Table } from "@flotilla/recording";
-import { buildFleet, countActiveMembers, isPodSelected } from "./fleet.ts";
+import { buildFleet, countActiveMembers, isLeaderUnknown, isPodSelected } from "./fleet.ts";
 
 const member = (role: MemberEntry["role"], term: number, last: number): MemberEntry => ({
   role,
@@ -79,4 +79,24 @@ test("a pod without an owner isn't selected while nothing is", () => {
   assert.ok(pod);
   assert.equal(isPodSelected(pod, undefined), false);
   assert.equal(isPodSelected(pod, pod.key), true);
+});
+
+test("the leader is unknown while a member that runs doesn't respond, unless others campaign", () => {
+  const isUnknown = (state: "running" | "exited", other: MemberEntry["role"]) =>
+    isLeaderUnknown(
+      buildFleet(
+        new Map<Key, Entry>([
+          ...table,
+          ["process/cp1/etcd", { state, pid: 2, restarts: 0 }],
+          ["member/cp1", member("unreachable", 4, 12)],
+          ["member/cp2", member(other, 4, 12)],
+        ]),
+      ),
+    );
+
+  assert.equal(isUnknown("running", "follower"), true);
+  assert.equal(isUnknown("running", "unreachable"), true);
+  assert.equal(isUnknown("running", "candidate"), false);
+  assert.equal(isUnknown("running", "leader"), false);
+  assert.equal(isUnknown("exited", "follower"), false);
 });

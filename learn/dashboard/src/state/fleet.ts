@@ -153,6 +153,22 @@ export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
 }
 
 /**
+ * Returns whether etcd may have a leader that can't be seen: no member that responds leads or
+ * campaigns, and another one runs but doesn't respond, as on an overloaded host.
+ */
+export function isLeaderUnknown({ leader, controlPlanes }: Fleet): boolean {
+  const isSilent = ({ entry, member, processes }: NodeView) =>
+    member?.role === "unreachable" &&
+    entry.state === "running" &&
+    processes.some(({ component, entry }) => component === "etcd" && entry.state === "running");
+  return (
+    leader === undefined &&
+    !controlPlanes.some(({ member }) => member?.role === "candidate") &&
+    controlPlanes.some(isSilent)
+  );
+}
+
+/**
  * Returns whether elections can be replayed. Upstream etcd records no trace, and the trace of
  * members on other hosts isn't collected.
  */

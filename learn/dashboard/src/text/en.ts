@@ -72,6 +72,8 @@ export const en = {
   },
   now: {
     leads: (node: string) => `etcd leader: ${node}.`,
+    unknownLeader: "etcd's leader is unknown.",
+    silentMember: "A member is running, but doesn't respond to the dashboard.",
     noLeader: "etcd has no leader.",
     electing: "etcd has no leader. Election in progress.",
     noWrites: "Writes are unavailable until a leader is elected.",

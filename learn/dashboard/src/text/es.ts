@@ -65,6 +65,8 @@ export const es: Texts = {
   },
   now: {
     leads: (node) => `Líder de etcd: ${node}.`,
+    unknownLeader: "No se sabe quién es el líder de etcd.",
+    silentMember: "Un miembro está en ejecución, pero no responde al panel.",
     noLeader: "etcd no tiene líder.",
     electing: "etcd no tiene líder. Elección en curso.",
     noWrites: "No se admiten escrituras hasta que se elija un líder.",
