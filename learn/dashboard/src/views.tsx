@@ -1,6 +1,7 @@
 import { Elections } from "./election/elections.tsx";
 import { Legend } from "./nodes/legend.tsx";
 import { Nodes } from "./nodes/nodes.tsx";
+import { PodDiagrams } from "./pods/pod-diagrams.tsx";
 import { VIEWS, type View } from "./state/address.ts";
 import { useDashboard, useTexts } from "./state/context.ts";
 import { Workloads } from "./workloads/workloads.tsx";
@@ -8,12 +9,13 @@ import { Workloads } from "./workloads/workloads.tsx";
 const CONTENT: Record<View, typeof Nodes> = {
   nodes: Nodes,
   workloads: Workloads,
+  pods: PodDiagrams,
   election: Elections,
 };
 
 /** Renders the main area: the selected view of the cluster, and the buttons that select it. */
 export function Views() {
-  const { view, isLocked } = useDashboard();
+  const { view, isLocked, showsRaft } = useDashboard();
   const { views } = useTexts();
   const Content = CONTENT[view.value];
   return (
@@ -29,7 +31,7 @@ export function Views() {
             {views[name]}
           </button>
         ))}
-        {view.value === "nodes" && <Legend />}
+        {view.value === "nodes" && showsRaft.value && <Legend />}
       </nav>
       <Content />
     </>

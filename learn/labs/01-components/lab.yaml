@@ -5,6 +5,7 @@ spec:
   topic: basics
   level: beginner
   minutes: 10
+  shows: nodes
   images: [web]
   setUp: |
     kubectl create deployment site --image=lab/web:v1

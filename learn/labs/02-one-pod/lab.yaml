@@ -5,6 +5,7 @@ spec:
   topic: basics
   level: beginner
   minutes: 10
+  shows: pods
   images: [web]
   values:
     port: [8080, 8081, 8090, 9000]
@@ -50,9 +51,12 @@ spec:
         - {name: networkShared, value: "output.startsWith(my.word)", when: "output.matches('^' + my.word + '\\n(.|\\n)*written\\n')"}
         - {name: volumeShared, value: "output.contains('\\n' + my.word)"}
         - {name: filesShared, value: "output.endsWith('\\nseen')"}
+      ask:
+        - {name: own, is: recorded.filesShared}
       solution: |
         kubectl exec pair -c writer -- sh -c "echo $word > /notes/index.html"
         kubectl exec pair -c writer -- touch /tmp/own
+        answer own=no
       claims:
         - says: The containers share the volume and the network namespace
           run: |

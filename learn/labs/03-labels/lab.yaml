@@ -5,6 +5,7 @@ spec:
   topic: basics
   level: beginner
   minutes: 10
+  shows: workloads
   images: [web]
   values:
     app: [shop, news, mail, wiki, forum]

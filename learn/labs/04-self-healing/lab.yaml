@@ -5,6 +5,7 @@ spec:
   topic: basics
   level: beginner
   minutes: 15
+  shows: nodes
   needs: {controlPlanes: 1, workers: 2}
   images: [web]
   values:
@@ -33,6 +34,7 @@ spec:
     kubectl rollout status deployment/$app --timeout=120s
   steps:
     - name: predict
+      shows: workloads
       predict:
         - {name: podSeconds, is: recorded.podGap, within: 2, unit: seconds}
         - {name: containerSeconds, is: recorded.containerGap, within: 2, unit: seconds}
@@ -40,6 +42,7 @@ spec:
       solution: answer podSeconds=2 containerSeconds=1 workerSeconds=10
 
     - name: pod
+      shows: workloads
       record:
         - {name: uids, value: "pods.alive().map(p, p.metadata.uid)", when: pods.ready() == my.replicas}
         - {name: podGone, value: pods.ready(), when: "pods.ready() < my.replicas && recorded.uids.size() > 0"}
@@ -51,6 +54,7 @@ spec:
         kubectl delete "$(kubectl get pods -o name | head -1)" --wait=false
 
     - name: container
+      shows: pods
       record:
         - name: container
           value: "pods.alive().filter(p, p.status.containerStatuses[0].restartCount > 0 && p.is('Ready'))[0].metadata.name"

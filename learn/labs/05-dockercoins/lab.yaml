@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 20
+  shows: workloads
   images: [dockercoins]
   values:
     workers: [3, 4, 5]

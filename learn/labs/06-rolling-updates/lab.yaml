@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 15
+  shows: workloads
   images: [web]
   values:
     app: [shop, news, mail, wiki, forum]

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 15
+  shows: nodes
   needs: {controlPlanes: 1, workers: 2}
   images: [web]
   values:

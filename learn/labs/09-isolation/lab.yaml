@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: intermediate
   minutes: 20
+  shows: workloads
   images: [web]
   values:
     app: [shop, news, mail, wiki, forum]

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 15
+  shows: pods
   images: [web]
   values:
     word: [lima, quito, sevilla, caracas, bogota, oaxaca]

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 15
+  shows: pods
   images: [web]
   values:
     password: [tortuga-71, volcan-28, guitarra-54, mercado-93, lechuza-36]

@@ -5,6 +5,7 @@ spec:
   topic: control-plane
   level: beginner
   minutes: 15
+  shows: workloads
   images: [web]
   values:
     app: [shop, news, mail, wiki, forum]
@@ -17,6 +18,7 @@ spec:
     wait
   steps:
     - name: etcd
+      shows: raft
       predict:
         - {name: deployments, is: recorded.deployments}
         - {name: pods, is: recorded.podsAtFirst}
@@ -50,6 +52,7 @@ spec:
           run: flotilla why $(kubectl get pods -o name | head -1) | grep -q -i schedul
 
     - name: scheduler
+      shows: pods
       record:
         - {name: placed, value: "pods.map(p, p.spec.nodeName).join(', ')", when: "pods.all(p, p.spec.nodeName != '')"}
         - {name: ready, value: pods.ready(), when: pods.ready() == my.replicas}

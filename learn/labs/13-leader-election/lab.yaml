@@ -5,6 +5,7 @@ spec:
   topic: control-plane
   level: beginner
   minutes: 10
+  shows: raft
   needs: {controlPlanes: 3, workers: 0}
   steps:
     - name: find

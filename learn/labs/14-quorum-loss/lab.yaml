@@ -5,6 +5,7 @@ spec:
   topic: control-plane
   level: beginner
   minutes: 15
+  shows: raft
   needs: {controlPlanes: 3, workers: 1}
   images: [web]
   setUp: |

@@ -5,6 +5,7 @@ spec:
   topic: control-plane
   level: intermediate
   minutes: 15
+  shows: raft
   needs: {controlPlanes: 3, workers: 0}
   steps:
     - name: find

@@ -5,6 +5,7 @@ spec:
   topic: etcd
   level: intermediate
   minutes: 20
+  shows: raft
   needs: {realNodes: true}
   images: [web]
   values:

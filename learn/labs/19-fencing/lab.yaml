@@ -5,6 +5,7 @@ spec:
   topic: etcd
   level: advanced
   minutes: 15
+  shows: nodes
   needs: {controlPlanes: 1, workers: 1}
   images: [etcd]
   values:

@@ -5,6 +5,7 @@ spec:
   topic: etcd
   level: intermediate
   minutes: 15
+  shows: nodes
   images: [etcd]
   values:
     moved: [alba, brisa, cometa]

@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: advanced
   minutes: 10
+  shows: raft
   needs: {realNodes: true}
   images: [web]
   values:

@@ -5,6 +5,7 @@ spec:
   topic: etcd
   level: advanced
   minutes: 20
+  shows: nodes
   needs: {realNodes: true}
   images: [etcd]
   values:

@@ -5,6 +5,7 @@ spec:
   topic: api
   level: advanced
   minutes: 20
+  shows: nodes
   needs: {controlPlanes: 3, workers: 2, realNodes: true}
   images: [etcd]
   values:

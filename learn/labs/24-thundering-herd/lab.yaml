@@ -5,6 +5,7 @@ spec:
   topic: api
   level: advanced
   minutes: 20
+  shows: workloads
   needs: {realNodes: true}
   images: [web]
   values:

@@ -5,6 +5,7 @@ spec:
   topic: api
   level: intermediate
   minutes: 15
+  shows: nodes
   needs: {controlPlanes: 3, workers: 0}
   steps:
     - name: find

@@ -5,6 +5,7 @@ spec:
   topic: troubleshooting
   level: beginner
   minutes: 15
+  shows: nodes
   needs: {controlPlanes: 1, workers: 2}
   images: [web]
   values:
@@ -35,6 +36,7 @@ spec:
       solution: answer killed=1 frozen=10
 
     - name: container
+      shows: workloads
       record:
         - {name: restarted, value: "pods.filter(p, p.status.containerStatuses[0].restartCount > 0)[0].metadata.name"}
         - name: killedAfter

@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 10
+  shows: nodes
   needs: {controlPlanes: 1, workers: 2}
   images: [web]
   observe: [pods, nodes]

@@ -5,6 +5,7 @@ spec:
   topic: troubleshooting
   level: intermediate
   minutes: 15
+  shows: workloads
   images: [web]
   values:
     guard: [inspector, guardian, checker, validator]

@@ -5,6 +5,7 @@ spec:
   topic: troubleshooting
   level: intermediate
   minutes: 10
+  shows: workloads
   values:
     group: [weather, traffic, prices, tides]
   observe: [namespaces, apiservices]

@@ -5,6 +5,7 @@ spec:
   topic: installation
   level: intermediate
   minutes: 20
+  shows: nodes
   needs: {realNodes: true, createsHosts: true}
   values:
     worker: [madrid, paris, lisbon, rome, oslo]

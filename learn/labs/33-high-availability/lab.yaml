@@ -5,6 +5,7 @@ spec:
   topic: installation
   level: advanced
   minutes: 30
+  shows: nodes
   needs: {controlPlanes: 1, workers: 0, realNodes: true, createsHosts: true}
   setUp: |
     rm -f ha-created

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: intermediate
   minutes: 25
+  shows: workloads
   needs: {realNodes: true}
   images: [web]
   observe: [pods]

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: beginner
   minutes: 15
+  shows: pods
   images: [web]
   observe: [pods, jobs, cronjobs]
   values:

@@ -5,6 +5,7 @@ spec:
   topic: applications
   level: intermediate
   minutes: 20
+  shows: pods
   needs: {workers: 2, realNodes: true}
   images: [web]
   observe: [pods, persistentvolumeclaims, nodes]

@@ -5,6 +5,7 @@ spec:
   topic: installation
   level: advanced
   minutes: 35
+  shows: nodes
   needs: {controlPlanes: 1, workers: 0, realNodes: true, createsHosts: true}
   values:
     old: [1.33.4]

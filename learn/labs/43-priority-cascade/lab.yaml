@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 8
+  shows: pods
   needs: {realNodes: true}
   images: [web]
   values:
@@ -44,6 +45,7 @@ spec:
     done
   steps:
     - name: predict
+      shows: workloads
       predict:
         - {name: lost, is: recorded.lost}
       record:

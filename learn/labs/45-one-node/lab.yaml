@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: beginner
   minutes: 8
+  shows: nodes
   needs: {workers: 2, realNodes: true}
   images: [web]
   values:

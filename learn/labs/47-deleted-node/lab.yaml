@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 8
+  shows: nodes
   needs: {workers: 2, realNodes: true}
   images: [web]
   values:

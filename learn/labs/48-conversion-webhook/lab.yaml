@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: advanced
   minutes: 8
+  shows: workloads
   needs: {realNodes: true}
   images: [web]
   observe: [deployments, replicasets]

@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 10
+  shows: nodes
   needs: {realNodes: true}
   images: [web]
   setUp: |

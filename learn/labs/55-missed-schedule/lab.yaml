@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: beginner
   minutes: 5
+  shows: workloads
   needs: {realNodes: true}
   images: [web]
   observe: [cronjobs, jobs]

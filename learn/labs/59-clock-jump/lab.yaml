@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 6
+  shows: workloads
   needs: {realNodes: true}
   images: [web]
   observe: [pods]

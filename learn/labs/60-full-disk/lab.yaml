@@ -5,6 +5,7 @@ spec:
   topic: outages
   level: intermediate
   minutes: 8
+  shows: pods
   needs: {realNodes: true}
   images: [web]
   observe: [pods, nodes]

@@ -171,6 +171,8 @@ export interface PodEntry {
   replicaSet?: Key<"replicaset">;
   /** The pod's IP addresses, once it has any. */
   addresses?: string[];
+  /** Why the scheduler has found no node: the message of the pod's condition PodScheduled. */
+  unschedulable?: string;
   createdAt: number;
 }
 export type PodHealth = "ready" | "completed" | "waiting" | "leaving" | "broken";

@@ -114,6 +114,9 @@ export function podState(pod: Pod, nowMs: number): PodState {
   const owner = findWorkloadKey(pod);
   const controller = getControllerRef(pod);
   const addresses = pod.status?.podIPs?.map(({ ip }) => ip).filter((ip) => ip !== undefined);
+  const unschedulable = pod.status?.conditions?.find(
+    ({ type, status }) => type === "PodScheduled" && status === "False",
+  )?.message;
   const entry: PodEntry = {
     node: pod.spec?.nodeName ?? "",
     status,
@@ -124,6 +127,7 @@ export function podState(pod: Pod, nowMs: number): PodState {
       ? { replicaSet: `replicaset/${pod.metadata.namespace}/${controller.name}` }
       : {}),
     ...(addresses ? { addresses } : {}),
+    ...(unschedulable ? { unschedulable } : {}),
     createdAt: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
 

@@ -1,6 +1,6 @@
 // How the application of a lab or a check is doing, judged by the cluster's state.
 import type { ApplicationHealth } from "@flotilla/exercises/drills/view.ts";
-import { listEntries, type Table } from "@flotilla/recording";
+import { listEntries, podHealth, type Table } from "@flotilla/recording";
 import { type App, buildApps, countEndpoints } from "../workloads/apps.ts";
 
 /** Matches the namespaces of labs, and those that `flotilla check` names itself. */
@@ -32,4 +32,18 @@ export function judgeApplication(table: Table): ApplicationHealth | undefined {
   if (unserved.length === services.length) return "down";
   const isFailing = (app: App) => hasLostEndpoint(app) || app.calls.some((call) => call.isFailing);
   return unserved.length > 0 || apps.some(isFailing) ? "degraded" : "healthy";
+}
+
+/** Counts the pods in a lab's namespace that are meant to be running. */
+export function countLabPods(
+  table: Table,
+  namespace: string | undefined,
+): { ready: number; all: number; health: ApplicationHealth } {
+  const states = [...listEntries(table, "pod")]
+    .filter(([key]) => key.startsWith(`pod/${namespace}/`))
+    .map(([, entry]) => podHealth(entry))
+    .filter((state) => state !== "completed" && state !== "leaving");
+  const ready = states.filter((state) => state === "ready").length;
+  const all = states.length;
+  return { ready, all, health: all === 0 ? "unknown" : ready < all ? "degraded" : "healthy" };
 }

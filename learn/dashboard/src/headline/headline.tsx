@@ -7,7 +7,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { countActiveMembers, type Fleet, hasRaftTraces, isLeaderUnknown } from "../state/fleet.ts";
 import { clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
-import { judgeApplication } from "./application-health.ts";
+import { countLabPods, judgeApplication } from "./application-health.ts";
 import { Startup } from "./startup.tsx";
 
 /** How long the headline shows the last incident. */
@@ -19,7 +19,8 @@ const CLOCK_ERROR_MS = 60_000;
 
 /**
  * Renders one sentence on the state of what the user is working on, and the last incident. The
- * sentence is about the application of a drill, lab or check, and otherwise etcd.
+ * sentence is about the application of a drill, lab or check, or the pods of a lab that isn't
+ * about Raft, and otherwise etcd.
  */
 export function Headline() {
   const dashboard = useDashboard();
@@ -43,7 +44,10 @@ export function Headline() {
   const inExercise = useMemo(() => judgeApplication(table), [table]);
   const isDrill = dashboard.isLocked.value;
   const application = isDrill ? (dashboard.drills.state.value?.health ?? "unknown") : inExercise;
-  const isAboutEtcd = application === undefined || (isStarting && !isDrill);
+  const showsRaft = dashboard.showsRaft.value;
+  const labNamespace = dashboard.labs.classroom.value?.lab?.namespace;
+  const labPods = useMemo(() => countLabPods(table, labNamespace), [table, labNamespace]);
+  const isAboutEtcd = (application === undefined && showsRaft) || (isStarting && !isDrill);
   const etcd = sentence(fleet, cluster?.state, texts);
   const quorum = fleet.leader
     ? texts.now.quorum(countActiveMembers(fleet), members.length)
@@ -54,7 +58,11 @@ export function Headline() {
   return (
     <section
       class="headline"
-      data-health={isAboutEtcd ? assessHealth(fleet, members.length, isStarting) : application}
+      data-health={
+        isAboutEtcd
+          ? assessHealth(fleet, members.length, isStarting)
+          : (application ?? labPods.health)
+      }
     >
       <div>
         {isAboutEtcd ? (
@@ -64,8 +72,10 @@ export function Headline() {
         ) : (
           // In a drill, etcd's state could give the cause away.
           <h1>
-            {isDrill ? texts.now.drill[application] : texts.now.services[application]}{" "}
-            {!isDrill && <small>{etcd}</small>}
+            {application
+              ? texts.now[isDrill ? "drill" : "services"][application]
+              : texts.pods.inLab(labPods.ready, labPods.all)}{" "}
+            {!isDrill && (showsRaft || !fleet.leader) && <small>{etcd}</small>}
           </h1>
         )}
         {fleet.isStarting && <Startup />}
@@ -87,7 +97,8 @@ export function Headline() {
       {isDrill ? (
         <DrillButton />
       ) : (
-        selectedTime === undefined && <MainButton leader={isStarting ? undefined : fleet.leader} />
+        selectedTime === undefined &&
+        showsRaft && <MainButton leader={isStarting ? undefined : fleet.leader} />
       )}
     </section>
   );

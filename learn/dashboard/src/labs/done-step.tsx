@@ -34,7 +34,8 @@ export function DoneStep({
         </dl>
       )}
       {result && <Text of={result.explanation} />}
-      <details>
+      {/* A step can be complete before the learner has run the commands that show its effect. */}
+      <details open={isOpen && text.includes("```")}>
         <summary>{strings.task}</summary>
         <Text of={text} />
       </details>

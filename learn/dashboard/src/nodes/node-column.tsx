@@ -40,7 +40,7 @@ export function NodeColumn({
         ))}
       </button>
       <Usage entry={entry} />
-      {member && <Member name={name} member={member} fleet={fleet} />}
+      {member && dashboard.showsRaft.value && <Member name={name} member={member} fleet={fleet} />}
       <div class="processes">
         {node.processes.map((process) => (
           <Process key={process.key} node={node} process={process} />

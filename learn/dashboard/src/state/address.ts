@@ -2,7 +2,7 @@
 // the same time.
 import type { Selected } from "./dashboard.ts";
 
-export const VIEWS = ["nodes", "workloads", "election"] as const;
+export const VIEWS = ["nodes", "workloads", "pods", "election"] as const;
 /** What the main area shows. */
 export type View = (typeof VIEWS)[number];
 

@@ -74,6 +74,10 @@ export interface Dashboard extends Guide, Terminals, Actions {
   loadSince(from: number): void;
   selected: Signal<Selected | undefined>;
   view: Signal<View>;
+  /** The namespace of the workloads and pods that are shown, or "" for all but kube-*. */
+  namespace: Signal<string>;
+  /** Whether etcd's leader and Raft logs are shown. A lab about something else hides them. */
+  showsRaft: ReadonlySignal<boolean>;
   /**
    * Selects the election to replay: the first with a campaign at or after this time, or by default
    * the latest.
@@ -162,6 +166,7 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const notify = (result: ActionResult | undefined) => {
     actions.answer.value = result;
   };
+  const labs = createLabs(deps, notify);
   const dashboard: Dashboard = {
     ...createGuide(deps),
     ...createTerminals(),
@@ -187,12 +192,14 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     loadSince: past.loadSince,
     selected,
     view,
+    namespace: signal(""),
+    showsRaft: computed(() => (labs.classroom.value?.lab?.shows ?? "raft") === "raft"),
     electionSince: signal<number | undefined>(undefined),
     panel,
     layout: createLayout(deps),
     editor: createEditor(requests, (reply) => notify(reply && { ok: true, reply })),
     logs: signal<readonly Key[] | undefined>(undefined),
-    labs: createLabs(deps, notify),
+    labs,
     drills: createDrills(deps),
     isLocked,
     event,
@@ -200,7 +207,24 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     marked: signal<ReadonlySet<Key>>(new Set()),
   };
   showDrills(dashboard);
+  showLabs(dashboard);
   return dashboard;
+}
+
+/**
+ * Shows the picture that a lab's step asks for. In between, the learner can choose another view.
+ */
+function showLabs({ labs, namespace, view }: Dashboard): void {
+  const lab = computed(() => labs.classroom.value?.lab);
+  const labNamespace = computed(() => lab.value?.namespace ?? "");
+  const picture = computed(() => lab.value?.shows);
+  effect(() => {
+    namespace.value = labNamespace.value;
+  });
+  effect(() => {
+    if (labNamespace.value === "" || picture.value === undefined) return;
+    view.value = picture.value === "raft" ? "nodes" : picture.value;
+  });
 }
 
 /**

@@ -4,6 +4,7 @@ import type {
   ObjectKind,
   ObjectList,
   Outcome,
+  PodEntry,
 } from "@flotilla/recording";
 
 const KINDS: ObjectKind[] = [
@@ -115,4 +116,31 @@ export class FakeObjects {
     const names = [...text.matchAll(/name: (.*)/g)].map(([, name]) => `configmap/${name} applied`);
     return { done: { command: "kubectl apply --server-side -f FILE", message: names.join(", ") } };
   }
+}
+
+/** Returns the object of a pod with two containers, which share one of its two volumes. */
+export function buildFakePod(name: string, entry: PodEntry | undefined): object {
+  const logs = (mountPath: string) => ({ name: "logs", mountPath });
+  const containers = [
+    {
+      name: "app",
+      image: "shop/app:v1",
+      ports: [{ containerPort: 80 }],
+      volumeMounts: [logs("/var/log"), { name: "settings", mountPath: "/etc/app" }],
+    },
+    { name: "shipper", image: "shop/shipper:v1", volumeMounts: [logs("/logs")] },
+  ];
+  const volumes = [
+    { name: "logs", emptyDir: {} },
+    { name: "settings", configMap: { name: "app" } },
+  ];
+  const state = entry?.ready ? { running: {} } : { waiting: { reason: entry?.status } };
+  const containerStatuses = containers.map((container) => ({ name: container.name, state }));
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name },
+    spec: { containers, volumes },
+    status: { containerStatuses },
+  };
 }

@@ -13,6 +13,7 @@ import {
   type Explanation,
   type Frame,
   type Key,
+  type PodEntry,
   type Table,
 } from "@flotilla/recording";
 import { type WebSocket, WebSocketServer } from "ws";
@@ -20,7 +21,7 @@ import { FakeCluster, type FakeSize } from "./fake-cluster.ts";
 import { FakeDrills } from "./fake-drills.ts";
 import { FakeExperiments } from "./fake-experiments.ts";
 import { FakeLabs } from "./fake-labs.ts";
-import { FakeObjects } from "./fake-objects.ts";
+import { buildFakePod, FakeObjects } from "./fake-objects.ts";
 
 /** Returns the output of `flotilla why` for a pod whose image doesn't exist. */
 const explain = (name: string): Explanation[] => [
@@ -230,6 +231,7 @@ function handleHistory(world: World, route: string, value: Value): unknown {
       const status = applyFrame(world.tableAt(at), { at, entries: {}, events: [] }).get(
         value("key") as Key,
       );
+      if (value("key").startsWith("pod/")) return buildFakePod(value("key"), status as PodEntry);
       return { apiVersion: "v1", kind: "Object", metadata: { name: value("key") }, status };
     }
     case "GET trace":

@@ -6,6 +6,7 @@ import { guideEn } from "./guide-en.ts";
 import { incidentsEn } from "./incidents-en.ts";
 import { labsEn } from "./labs-en.ts";
 import { playgroundEn } from "./playground-en.ts";
+import { podsEn } from "./pods-en.ts";
 import { whyEn } from "./why-en.ts";
 import { workloadsEn } from "./workloads-en.ts";
 
@@ -390,7 +391,13 @@ export const en = {
     remove: (what: string) => `Remove: ${what}`,
     none: "No log lines up to this time.",
   },
-  views: { title: "Views", nodes: "Nodes", workloads: "Workloads", election: "Election" },
+  views: {
+    title: "Views",
+    nodes: "Nodes",
+    workloads: "Workloads",
+    pods: "Pods",
+    election: "Election",
+  },
   replay: {
     play: "Play",
     pause: "Pause",
@@ -403,6 +410,7 @@ export const en = {
   },
   election: electionEn,
   workloads: workloadsEn,
+  pods: podsEn,
   guide: guideEn,
   labs: labsEn,
   playground: playgroundEn,

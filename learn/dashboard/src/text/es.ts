@@ -4,6 +4,7 @@ import { guideEs } from "./guide-es.ts";
 import { incidentsEs } from "./incidents-es.ts";
 import { labsEs } from "./labs-es.ts";
 import { playgroundEs } from "./playground-es.ts";
+import { podsEs } from "./pods-es.ts";
 import { whyEs } from "./why-es.ts";
 import { workloadsEs } from "./workloads-es.ts";
 
@@ -381,7 +382,13 @@ export const es: Texts = {
     remove: (what) => `Quitar: ${what}`,
     none: "No hay líneas hasta este momento.",
   },
-  views: { title: "Vistas", nodes: "Nodos", workloads: "Cargas de trabajo", election: "Elección" },
+  views: {
+    title: "Vistas",
+    nodes: "Nodos",
+    workloads: "Cargas de trabajo",
+    pods: "Pods",
+    election: "Elección",
+  },
   replay: {
     play: "Reproducir",
     pause: "Pausar",
@@ -394,6 +401,7 @@ export const es: Texts = {
   },
   election: electionEs,
   workloads: workloadsEs,
+  pods: podsEs,
   guide: guideEs,
   labs: labsEs,
   playground: playgroundEs,

@@ -4,6 +4,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { Commands } from "../terminal/commands.tsx";
 import { AppRow } from "./app-row.tsx";
 import { buildApps } from "./apps.ts";
+import { isShown, NamespaceFilter } from "./namespace-filter.tsx";
 import { RequestPath } from "./request-path.tsx";
 
 const MAX_APPS = 50;
@@ -18,7 +19,6 @@ export function Workloads() {
   const { workloads: strings, editor } = useTexts();
   const table = dashboard.table.value;
   const all = useMemo(() => buildApps(table), [table]);
-  const [namespace, setNamespace] = useState("");
   const [followed, setFollowed] = useState<RequestServed>();
   const version = dashboard.eventsVersion.value;
   const until = dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY;
@@ -30,29 +30,19 @@ export function Workloads() {
   }, [version, until]);
   if (followed) return <RequestPath request={followed} close={() => setFollowed(undefined)} />;
 
-  const apps = all.filter((app) =>
-    namespace ? app.namespace === namespace : !app.namespace.startsWith("kube-"),
-  );
-  const namespaces = [...new Set([...all.map((app) => app.namespace), namespace])].filter(Boolean);
+  const apps = all.filter((app) => isShown(app.namespace, dashboard.namespace.value));
   return (
     <section class="workloads" aria-label={strings.title}>
-      <div class="filter">
-        {apps.length > 0 && <small>{strings.about}</small>}
-        <select
-          aria-label={editor.namespace}
-          value={namespace}
-          onChange={(event) => setNamespace(event.currentTarget.value)}
-        >
-          <option value="">{strings.userNamespaces}</option>
-          {namespaces.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
-      </div>
+      <NamespaceFilter
+        namespaces={all.map((app) => app.namespace)}
+        about={apps.length > 0 && strings.about}
+      />
       {apps.length === 0 && (
         <div class="empty">
           <p>{strings.none}</p>
-          {dashboard.deps.loadScreen && <Commands text={EXAMPLE} />}
+          {dashboard.deps.loadScreen && !dashboard.labs.classroom.value?.lab && (
+            <Commands text={EXAMPLE} />
+          )}
         </div>
       )}
       <ul>

@@ -6,7 +6,16 @@ export { Expression, type Observation, type ProbeResult } from "./expression.ts"
 export { getCorrectAnswer, gradePredictions, type Verdict, verdictsOfStep } from "./grading.ts";
 export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } from "./guide.ts";
 export { type Entry, getMinutes, type Run, replay } from "./journal.ts";
-export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
+export {
+  getNamespace,
+  type Lab,
+  type LabSpec,
+  type Language,
+  type Needs,
+  type Probe,
+  type Question,
+  type Step,
+} from "./lab.ts";
 export { readLab } from "./read.ts";
 export { claim, IMAGES } from "./schema.ts";
 export { hash, valuesFor } from "./values.ts";

@@ -10,9 +10,13 @@ export type StepSpec = LabSpec["steps"][number];
 export type QuestionSpec = StepSpec["ask"][number];
 export type Topic = LabSpec["topic"];
 export type Level = LabSpec["level"];
+export type Picture = LabSpec["shows"];
 export type Needs = LabSpec["needs"];
 export type Probe = StepSpec["probes"][number];
 export type Unit = NonNullable<QuestionSpec["unit"]>;
+
+/** Returns the namespace in which a lab runs. */
+export const getNamespace = (lab: string): string => `lab-${lab}`;
 
 export interface Lab {
   name: string;

@@ -40,8 +40,13 @@ const probe = z.strictObject({
     .describe("Sends an HTTP GET to a NodePort Service in the lab's namespace."),
 });
 
+const picture = z.enum(["pods", "workloads", "nodes", "raft"]);
+
 const step = z.strictObject({
   name: name.describe("A unique name."),
+  shows: picture
+    .optional()
+    .describe("What the dashboard shows in this step, instead of the lab's."),
   probes: z.array(probe).default([]).describe("Requests that are sent as long as the step lasts."),
   record: z
     .array(
@@ -135,6 +140,11 @@ export const LAB_SCHEMA = z.strictObject({
         .default("beginner")
         .describe("The difficulty."),
       minutes: z.int().min(1).describe("How long a learner takes."),
+      shows: picture
+        .default("nodes")
+        .describe(
+          "What the dashboard shows: the containers and volumes of the lab's `pods`, its `workloads` with their Services, the `nodes` with their processes, or those with etcd's `raft` logs.",
+        ),
       needs: needs.prefault({}).describe("The smallest cluster on which the lab runs."),
       images: z
         .array(z.enum(IMAGES))

@@ -2,13 +2,23 @@ import { isCorrect } from "./answers.ts";
 import { getCorrectAnswer, verdictsOfStep } from "./grading.ts";
 import { fill, formatValue, type Guide, parseChoices, type Section } from "./guide.ts";
 import { getMinutes, type Run } from "./journal.ts";
-import type { Lab, Language, Question, Step } from "./lab.ts";
+import {
+  getNamespace,
+  type Lab,
+  type Language,
+  type Picture,
+  type Question,
+  type Step,
+} from "./lab.ts";
 
 /**
  * The learner's view of a lab. All texts are Markdown, with values and measurements substituted.
  */
 export interface LabView {
   name: string;
+  namespace: string;
+  /** What the dashboard shows in the current step, or in the last one if all are done. */
+  shows: Picture;
   title: string;
   intro: string;
   /** The number of all steps. */
@@ -128,6 +138,8 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
 
   return {
     name: lab.name,
+    namespace: getNamespace(lab.name),
+    shows: (steps[run.step] ?? steps.at(-1))?.shows ?? lab.spec.shows,
     title: guide.title,
     intro: formatIntro(lab, guide, run, language),
     count: steps.length,

@@ -64,6 +64,15 @@ export const SCENES: Scene[] = [
     },
   },
   {
+    name: "pods",
+    isMain: true,
+    async show(page) {
+      await press(page, "Pods");
+      await page.locator(".pod-diagram .volume").first().waitFor();
+      await page.locator(".pod-diagram .note").first().waitFor({ state: "detached" });
+    },
+  },
+  {
     name: "request-path",
     async show(page) {
       await press(page, "Workloads");

@@ -1,7 +1,7 @@
 import { table } from "@flotilla/base";
-import { type LabRow, nextLab, replay, TOPICS } from "@flotilla/exercises/labs";
+import { getNamespace, type LabRow, nextLab, replay, TOPICS } from "@flotilla/exercises/labs";
 import { findLab } from "../host/lab-dirs.ts";
-import { getCurrentLab, getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
+import { getCurrentLab, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { getProgress } from "../lab/progress.ts";
 import { watch } from "../run/watch.ts";
 import type { Command, CommandDeps } from "./command.ts";

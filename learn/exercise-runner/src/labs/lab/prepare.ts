@@ -12,7 +12,7 @@ import {
   ServiceAccounts,
 } from "@flotilla/api";
 import { retry, uuid, waitFor } from "@flotilla/base";
-import { replay, valuesFor } from "@flotilla/exercises/labs";
+import { getNamespace, replay, valuesFor } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import type { Archive } from "../record/archive.ts";
 import { Journal } from "../record/journal.ts";
@@ -32,8 +32,6 @@ export const SIMULATED = "simulated";
 
 /** Marks the namespaces that labs have created. No others are deleted. */
 const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab" };
-
-export const getNamespace = (lab: string): string => `lab-${lab}`;
 
 /**
  * Returns the lab in progress.

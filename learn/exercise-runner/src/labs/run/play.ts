@@ -2,6 +2,7 @@ import { allCaptures, type Clock, errorMessage, sleep, waitFor } from "@flotilla
 import {
   fill,
   getCorrectAnswer,
+  getNamespace,
   gradePredictions,
   isCorrect,
   type Lab,
@@ -12,7 +13,7 @@ import {
 } from "@flotilla/exercises/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
-import { getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
+import { setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";

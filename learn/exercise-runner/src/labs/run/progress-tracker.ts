@@ -1,6 +1,7 @@
 import { sleep } from "@flotilla/base";
 import {
   advance,
+  getNamespace,
   type Lab,
   type Missing,
   missingIn,
@@ -8,7 +9,6 @@ import {
   replay,
 } from "@flotilla/exercises/labs";
 import type { LabEnvironment } from "../lab/environment.ts";
-import { getNamespace } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";
 
