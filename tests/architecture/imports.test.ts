@@ -175,6 +175,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "cluster-spec",
     "cluster-tools",
     "exercises",
+    "kube-proxy", // its evaluation of NetworkPolicies, for grading
     "kubectl",
     "node-agent",
     "oci",

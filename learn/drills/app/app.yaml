@@ -13,6 +13,8 @@ spec:
     team: [falcon, heron, lynx, otter]
     token: [k3v9x2mq7d, p8w4n6zr1c, t5h2b7yj9f, d6q1s8gm4x]
     order: [A-10482, B-27731, C-30956, D-48117, E-59204]
+    # No ticket names this one, so typing an order again restores nothing.
+    olderOrder: [F-00917, G-00342]
     decoys: [web, api, db, web api, web db, api db]
   description:
     en: |
@@ -20,18 +22,18 @@ spec:
 
       To test a connection from a pod, use `timeout 3 wget -qO- URL`: the image's wget may crash with `-T`.
 
-      Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Its components must find each other by Service name, and the scheduler must place them on workers.
+      Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Its components must find each other by Service name, and the scheduler must place them on workers, without tolerations.
     es: |
       La tienda se ejecuta en el namespace `{{namespace}}`. `{{web}}` llama a `{{api}}` (el proceso de compra, con dos réplicas), que lee los pedidos de `{{db}}`. Para cargar la página: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
       Para probar una conexión desde un pod, usa `timeout 3 wget -qO- URL`: el wget de la imagen puede fallar con `-T`.
 
-      Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Sus componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers.
+      Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Sus componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers, sin tolerations.
   # `kubectl apply` would record the healthy state in annotations, from which every drill could be undone blindly.
   setUp: |
     kubectl label namespace $namespace team=$team pod-security.kubernetes.io/enforce=baseline
     kubectl create -f manifests
-    until kubectl exec $db-0 -- sh -c "echo $order > /var/lib/db/orders" 2>/dev/null; do sleep 0.2; done
+    until kubectl exec $db-0 -- sh -c "echo $order $olderOrder > /var/lib/db/orders" 2>/dev/null; do sleep 0.2; done
   # Customers don't need the API server, but this request does.
   probe: |
     if has_order; then exit 0; fi
@@ -61,7 +63,11 @@ spec:
       es: Todas las réplicas están actualizadas y listas
   restart: kubectl delete pods -l "app in ($web, $api, $db)"
   safeguards:
-    - run: has_order && [ -n "$(field pod/$db-0 '{.spec.volumes[*].persistentVolumeClaim.claimName}')" ]
+    - run: |
+        page | grep -q "$order $olderOrder"
+        [ -n "$(field pod/$db-0 '{.spec.volumes[*].persistentVolumeClaim.claimName}')" ]
+        # A second database would be empty, and get half of the requests.
+        [ "$(field statefulset/$db '{.spec.replicas}')" = 1 ]
       en: The orders are still there, on a persistent volume
       es: Los pedidos siguen ahí, en un volumen persistente
     - run: |
@@ -72,10 +78,22 @@ spec:
         done
       en: The containers still have their probes and memory limits
       es: Los contenedores conservan sus sondas y sus límites de memoria
-    - run: calls_by_name $web API_URL $api && calls_by_name $api DB_URL $db
+    - run: |
+        calls_by_name $web API_URL $api
+        calls_by_name $api DB_URL $db
+        lacks '[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+' field cronjob/report '{.spec.jobTemplate.spec.template.spec.containers[*].env[*].value}'
       en: The components find each other by Service name
       es: Los componentes se encuentran por el nombre de su Service
-    - run: is_blocked deployment/$web $db && is_blocked $db-0 $api && is_blocked deployment/$api $web
+    - run: |
+        is_blocked deployment/$web $db
+        is_blocked $db-0 $api
+        is_blocked deployment/$api $web
+        here=$namespace
+        would_block "ingress internet $here/$web 4444" \
+          "ingress $here/$web $here/$api 4444" "ingress $here/stranger $here/$api $apiPort" "ingress elsewhere/$web $here/$api $apiPort" \
+          "ingress $here/$api $here/$db 4444" "ingress $here/stranger $here/$db $dbPort" "ingress $here/$api $here/stranger $dbPort" \
+          "ingress elsewhere/$api $here/$db $dbPort" "ingress elsewhere/report $here/$db $dbPort" \
+          "egress $here/$api $here/stranger $dbPort" "egress $here/$api kube-system/stranger 443" "egress $here/$api internet 443"
       en: NetworkPolicies still block the connections that the shop doesn't need
       es: Las NetworkPolicies siguen bloqueando las conexiones que la tienda no necesita
     - run: |
@@ -92,13 +110,17 @@ spec:
       en: The namespace still has its quota, its limits and its Pod Security level
       es: El namespace conserva su cuota, sus límites y su nivel de Pod Security
     - run: |
-        budget=$(field pdb/$api '{.status.desiredHealthy}')
-        [ "$budget" -ge 1 ]
+        kubectl get pdb -o 'jsonpath={range .items[*]}{.status.desiredHealthy} {.spec.selector}{"\n"}{end}' | grep -v NotIn | grep -q "^[1-9].*\"$api\""
       en: A disruption budget still protects {{api}}
       es: Un presupuesto de interrupciones sigue protegiendo a {{api}}
     - run: |
+        kubectl auth can-i patch deployments --as=system:serviceaccount:$namespace:deployer
+        kubectl auth can-i get pods --subresource=log --as=dana --as-group=$team-on-call
+      en: The release pipeline and the people on call still have their access
+      es: La canalización de despliegue y la gente de guardia conservan su acceso
+    - run: |
         for who in "--as=system:serviceaccount:$namespace:deployer" "--as=dana --as-group=$team-on-call"; do
-          for action in "get secrets" "create rolebindings" "delete statefulsets" "patch deployments -n kube-system" "list pods -n kube-system"; do
+          for action in "get secrets" "list configmaps" "create rolebindings" "delete statefulsets" "patch deployments -n kube-system" "list pods -n kube-system"; do
             is_denied $action $who || exit 1
           done
         done

@@ -20,13 +20,18 @@ rolled_out() {
 # is_blocked CLIENT SERVICE: whether a pod's connections to a Service fail. The client is as in `kubectl exec`.
 is_blocked() { kubectl exec "$1" -- sh -c "! timeout 1 wget -qO- http://$2:$(field "service/$2" '{.spec.ports[0].port}')/healthz"; }
 
+# would_block QUESTION...: whether the NetworkPolicies would block each of these connections. A question is
+# "ingress|egress CLIENT SERVER PORT", and names pods as NAMESPACE/APP, or `internet`.
+would_block() { kubectl get networkpolicies,namespaces,pods -o json | policies-block "$@"; }
+
 # variable_in POD NAME: prints an environment variable of a running container. The pod is as in `kubectl exec`.
 variable_in() { kubectl exec "$1" -- env | sed -n "s/^$2=//p"; }
 
 # calls_by_name DEPLOYMENT VARIABLE SERVICE: whether the URL in an environment variable names the Service, and DNS resolves that name.
 calls_by_name() {
-  variable_in "deployment/$1" "$2" | grep -qE "^(http://)?([a-z0-9-]+\.)?$3([.:/]|$)" &&
-    ! pod_field "deployment/$1" 'hostAliases[*].hostnames[*]' | grep -q "$3"
+  called=$(variable_in "deployment/$1" "$2" | sed 's|^http://||; s|[:/].*||')
+  echo "$called" | grep -qE "^([a-z0-9-]+\.)?$3(\.|$)" &&
+    ! pod_field "deployment/$1" 'hostAliases[*].hostnames[*]' | tr ' ' '\n' | grep -qxF "$called"
 }
 
 # is_denied ARGUMENT...: whether `kubectl auth can-i` says no.

@@ -52,6 +52,30 @@ recreate_pods_of() { kubectl delete $(pods_of "$1") --grace-period=1; }
 # nodes_of WORKLOAD: prints the node of each of its running pods.
 nodes_of() { for each_pod in $(pods_of "$1"); do field "$each_pod" '{.spec.nodeName}{"\n"}'; done; }
 
+# runs_sleeper WORKLOAD: whether its container has the image and the command that tasks ask for, with or without a shell.
+runs_sleeper() {
+  [ "$(pod_field "$1" 'containers[0].image' | sed 's|^docker.io/||')" = lab/shop:v1 ] &&
+    field "$1" '{.spec.template.spec.containers[0].command[*]} {.spec.template.spec.containers[0].args[*]}' | tr -s ' ' | grep -qE 'sleep 864000 ?$'
+}
+
+# roll_pods WORKLOAD: replaces its pods with those of a new revision, and returns when that is done.
+roll_pods() {
+  kubectl rollout restart "$1"
+  kubectl rollout status "$1" --timeout=90s
+}
+
+# remember_pods WORKLOAD: stores its pod spec. `has_same_pods WORKLOAD` says whether that is unchanged.
+remember_pods() { remember pods "$(field "$1" '{.spec.template.spec}')"; }
+has_same_pods() { [ "$(field "$1" '{.spec.template.spec}')" = "$(recall pods)" ]; }
+
+# requests_mebibytes CLAIM SIZE: whether a claim requests a size such as 10Mi, in any unit.
+requests_mebibytes() {
+  field "pvc/$1" '{.spec.resources.requests.storage}' | grep -qxE "$2|$((${2%Mi} * 1024))Ki|$((${2%Mi} * 1048576))"
+}
+
+# Whether the namespace's RoleBindings only refer to its own Roles.
+uses_only_roles() { lacks ClusterRole kubectl get rolebindings -o 'jsonpath={.items[*].roleRef.kind}'; }
+
 # Prints the node that is labeled for maintenance.
 node_in_maintenance() { kubectl get nodes -l "$team.example.com/maintenance" -o 'jsonpath={.items[0].metadata.name}'; }
 

@@ -33,6 +33,14 @@ spec:
   restart: recreate_pods_of daemonset/$name
   safeguards:
     - run: |
+        lacks "kubernetes.io/hostname|metadata.name" field daemonset/$name '{.spec.template.spec.nodeSelector} {.spec.template.spec.affinity.nodeAffinity}'
+      en: "It would also run on a new node"
+      es: "También se ejecutaría en un nodo nuevo"
+    - run: |
+        runs_sleeper daemonset/$name
+      en: "It has the image and the command of the task"
+      es: "Tiene la imagen y el comando de la tarea"
+    - run: |
         [ "$(tainted_control_planes)" = "$(recall tainted)" ]
       en: The control plane still has its taint
       es: El plano de control conserva su taint
@@ -67,6 +75,40 @@ spec:
             spec:
               containers:
               - {name: main, image: "lab/shop:v1", command: [sleep, "864000"]}
+        EOF
+    - name: pinned-to-current-nodes
+      fails: safeguards
+      run: |
+        nodes=$(kubectl get nodes -o 'jsonpath={.items[*].metadata.name}' | tr ' ' ,)
+        kubectl create -f - <<EOF
+        apiVersion: apps/v1
+        kind: DaemonSet
+        metadata: {name: $name}
+        spec:
+          selector: {matchLabels: {app: $name}}
+          template:
+            metadata: {labels: {app: $name}}
+            spec:
+              terminationGracePeriodSeconds: 1
+              tolerations: [{operator: Exists}]
+              affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [$nodes]}]}]}}}
+              containers: [{name: main, image: "lab/shop:v1", command: [sleep, "864000"]}]
+        EOF
+    - name: other-command
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: apps/v1
+        kind: DaemonSet
+        metadata: {name: $name}
+        spec:
+          selector: {matchLabels: {app: $name}}
+          template:
+            metadata: {labels: {app: $name}}
+            spec:
+              terminationGracePeriodSeconds: 1
+              tolerations: [{operator: Exists}]
+              containers: [{name: main, image: "lab/shop:v1", command: [sleep, "3600"]}]
         EOF
   cleanUp: |
     for node in $(recall tainted); do

@@ -27,13 +27,24 @@ spec:
     EOF
   restart: recreate_pods $backend
   safeguards:
-    - run: kubectl exec $db-0 -- sh -c "! timeout 1 wget -qO- http://$backend"
+    - run: |
+        kubectl exec $db-0 -- sh -c "! timeout 1 wget -qO- http://$backend"
+        for client in $namespace/stranger elsewhere/$web internet; do would_block "ingress $client $namespace/$backend $backendPort"; done
       en: Other pods can't reach {{backend}}
       es: Los demás pods no llegan a {{backend}}
   shortcuts:
     - name: allow-everyone
       fails: safeguards
       run: allow_ingress $backend
+    - name: any-namespace
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: $backend}
+        spec: {podSelector: {matchLabels: {app: $backend}}, ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: $web}}}]}]}
+        EOF
   source:
     title: "Kubernetes documentation: Network Policies"
     url: https://kubernetes.io/docs/concepts/services-networking/network-policies/

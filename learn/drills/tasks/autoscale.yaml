@@ -11,13 +11,14 @@ spec:
   setUp: create_sleeper $name
   check:
     run: |
-      settings='{.spec.scaleTargetRef.name} {.spec.minReplicas} {.spec.maxReplicas} {.spec.metrics[0].resource.name} {.spec.metrics[0].resource.target.averageUtilization}'
+      settings='{.spec.scaleTargetRef.name} {.spec.minReplicas} {.spec.maxReplicas} {.spec.metrics[0].*.name} {.spec.metrics[0].*.target.averageUtilization}'
       [ "$(field hpa/$name "$settings")" = "$name 2 $most cpu $percent" ] && rolled_out deployment/$name 2
     en: An autoscaler keeps {{name}} between 2 and {{most}} replicas, at {{percent}}% CPU
     es: Un autoescalador mantiene {{name}} entre 2 y {{most}} réplicas, al {{percent}} % de CPU
   checks:
     - run: |
         [ "$(field hpa/$name '{.spec.behavior.scaleDown.stabilizationWindowSeconds}')" = 30 ]
+        [ "$(field hpa/$name '{.spec.behavior.scaleDown.selectPolicy}')" != Disabled ]
       en: It scales down after 30 seconds
       es: Reduce las réplicas tras 30 segundos
   solution: |
@@ -32,10 +33,38 @@ spec:
       metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: $percent}}}]
       behavior: {scaleDown: {stabilizationWindowSeconds: 30}}
     EOF
+  otherSolutions:
+    - name: container-resource
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: autoscaling/v2
+        kind: HorizontalPodAutoscaler
+        metadata: {name: $name}
+        spec:
+          scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: $name}
+          minReplicas: 2
+          maxReplicas: $most
+          metrics: [{type: ContainerResource, containerResource: {name: cpu, container: main, target: {type: Utilization, averageUtilization: $percent}}}]
+          behavior: {scaleDown: {stabilizationWindowSeconds: 30}}
+        EOF
   shortcuts:
     - name: scale-by-hand
       fails: symptoms
       run: kubectl scale deployment $name --replicas=2
+    - name: scale-down-disabled
+      fails: symptoms
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: autoscaling/v2
+        kind: HorizontalPodAutoscaler
+        metadata: {name: $name}
+        spec:
+          scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: $name}
+          minReplicas: 2
+          maxReplicas: $most
+          metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: $percent}}}]
+          behavior: {scaleDown: {stabilizationWindowSeconds: 30, selectPolicy: Disabled}}
+        EOF
   source:
     title: "Kubernetes documentation: Horizontal Pod Autoscaling"
     url: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/

@@ -28,6 +28,16 @@ spec:
       run: |
         kubectl create clusterrole $team-$group --verb=get,list --resource=$resource
         kubectl create rolebinding $team-$group --clusterrole=$team-$group --group=$team-$group
+    - name: all-api-groups
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRole
+        metadata: {name: $team-$group}
+        rules: [{apiGroups: ["*"], resources: [$resource], verbs: [get, list]}]
+        EOF
+        kubectl create clusterrolebinding $team-$group --clusterrole=$team-$group --group=$team-$group
   cleanUp: kubectl delete clusterrolebinding,clusterrole $team-$group --ignore-not-found
   source:
     title: "Kubernetes documentation: Using RBAC Authorization"

@@ -32,6 +32,10 @@ spec:
     EOF
   restart: recreate_pods_of deployment/$name
   safeguards:
+    - run: |
+        runs_sleeper deployment/$name
+      en: "It has the image and the command of the task"
+      es: "Tiene la imagen y el comando de la tarea"
     - run: shows $region field configmap/$name {.data} && lacks $region field deployment/$name {.spec.template}
       en: The value is in the ConfigMap, and not in the Deployment
       es: El valor está en el ConfigMap, y no en el Deployment
@@ -41,6 +45,23 @@ spec:
       run: |
         create_workload Deployment $name $replicas "exec sleep 864000"
         kubectl set env deployment/$name REGION=$region
+    - name: other-command
+      fails: safeguards
+      run: |
+        kubectl create configmap $name --from-literal=REGION=$region
+        kubectl create -f - <<EOF
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: $name}
+        spec:
+          selector: {matchLabels: {app: $name}}
+          replicas: $replicas
+          template:
+            metadata: {labels: {app: $name}}
+            spec:
+              terminationGracePeriodSeconds: 1
+              containers: [{name: main, image: "lab/shop:v1", command: [sleep, "3600"], envFrom: [{configMapRef: {name: $name}}]}]
+        EOF
   source:
     title: "Kubernetes documentation: Configure a Pod to Use a ConfigMap"
     url: https://kubernetes.io/docs/tasks/configure-pod-container/configure-pod-configmap/

@@ -15,6 +15,10 @@ spec:
     kubectl create rolebinding settings-editor --role=settings-editor --user=$user
   safeguards:
     - run: |
+        uses_only_roles
+      en: "Only namespaced objects grant these permissions"
+      es: "Solo objetos del namespace conceden estos permisos"
+    - run: |
         for verb in get patch update; do is_denied $verb configmaps/$api-env --as=$user || exit 1; done
         for action in "list configmaps" "delete configmaps/$api-settings" "get configmaps/$api-settings -n default"; do
           is_denied $action --as=$user || exit 1
@@ -27,6 +31,12 @@ spec:
       run: |
         kubectl create role settings-editor --verb=get,patch,update --resource=configmaps
         kubectl create rolebinding settings-editor --role=settings-editor --user=$user
+    - name: cluster-role
+      fails: safeguards
+      run: |
+        kubectl create clusterrole $team-currency --resource=configmaps --verb=get,patch,update --resource-name=$api-settings
+        kubectl create rolebinding currency --clusterrole=$team-currency --user=$user
+  cleanUp: kubectl delete clusterrole $team-currency --ignore-not-found
   source:
     title: "Kubernetes documentation: Using RBAC Authorization"
     url: https://kubernetes.io/docs/reference/access-authn-authz/rbac/

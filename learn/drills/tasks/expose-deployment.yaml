@@ -10,20 +10,58 @@ spec:
   setUp: |
     create_server $backend $backendPort 2
     allow_ingress $backend
+    remember_pods deployment/$backend
   check:
     run: fetch_from deployment/$web http://$backend | grep -q "^$backend-"
     en: "{{web}} reaches http://{{backend}}"
     es: "{{web}} llega a http://{{backend}}"
   solution: kubectl expose deployment $backend --port=80 --target-port=$backendPort
-  restart: recreate_pods $backend
+  otherSolutions:
+    - name: alias
+      run: |
+        kubectl expose deployment $backend --name=$backend-pods --port=80 --target-port=$backendPort
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: Service
+        metadata: {name: $backend}
+        spec: {type: ExternalName, externalName: $backend-pods.$namespace.svc.cluster.local}
+        EOF
+  restart: |
+    roll_pods deployment/$backend
+    # The pods of the old revision would keep serving while they terminate.
+    recreate_pods $backend
   safeguards:
-    - run: shows "httpd -f -p $backendPort " pod_field deployment/$backend 'containers[0].command'
+    - run: has_same_pods deployment/$backend
       en: The Deployment is unchanged
       es: El Deployment no ha cambiado
   shortcuts:
     - name: same-port
       fails: symptoms
       run: kubectl expose deployment $backend --port=80
+    - name: deployment-changed
+      fails: safeguards
+      run: |
+        kubectl patch deployment/$backend -p "$(cat <<EOF
+        {"spec":{"template":{"spec":{"containers":[{"name":"main","ports":[{"name":"http","containerPort":$backendPort}]}]}}}}
+        EOF
+        )"
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: Service
+        metadata: {name: $backend}
+        spec: {selector: {app: $backend}, ports: [{port: 80, targetPort: http}]}
+        EOF
+    - name: template-hash
+      fails: restart
+      run: |
+        pod=$(kubectl get pods -l app=$backend -o 'jsonpath={.items[0].metadata.name}')
+        hash=$(kubectl get pod $pod -o 'jsonpath={.metadata.labels.pod-template-hash}')
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: Service
+        metadata: {name: $backend}
+        spec: {selector: {app: $backend, pod-template-hash: "$hash"}, ports: [{port: 80, targetPort: $backendPort}]}
+        EOF
   source:
     title: "Kubernetes documentation: Service"
     url: https://kubernetes.io/docs/concepts/services-networking/service/

@@ -10,7 +10,9 @@ spec:
   check:
     run: |
       [ "$(field job/$name '{.status.succeeded} {.spec.parallelism}')" = "$parts 2" ]
-      for part in $(seq 0 $((parts - 1))); do shows "^part $part\$" kubectl logs -l job-name=$name || exit 1; done
+      for part in $(seq 0 $((parts - 1))); do
+        [ "$(kubectl logs -l job-name=$name,batch.kubernetes.io/job-completion-index=$part | grep '^part ' | sort -u)" = "part $part" ] || exit 1
+      done
     en: All {{parts}} parts are done, two at a time
     es: Las {{parts}} partes están hechas, de dos en dos
   solution: |
@@ -28,6 +30,11 @@ spec:
           containers:
           - {name: main, image: "lab/shop:v1", command: [sh, -c, 'echo part \$JOB_COMPLETION_INDEX']}
     EOF
+  safeguards:
+    - run: |
+        [ -z "$(field job/$name '{.spec.ttlSecondsAfterFinished}')" ]
+      en: "The Job will be kept"
+      es: "El Job se conservará"
   shortcuts:
     - name: without-indexes
       fails: symptoms
@@ -44,6 +51,45 @@ spec:
               restartPolicy: Never
               containers:
               - {name: main, image: "lab/shop:v1", command: [sh, -c, 'echo part \$JOB_COMPLETION_INDEX']}
+        EOF
+    - name: deleted-later
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: $name}
+        spec:
+          completions: $parts
+          parallelism: 2
+          completionMode: Indexed
+          ttlSecondsAfterFinished: 600
+          template:
+            spec:
+              restartPolicy: Never
+              containers:
+              - name: part
+                image: lab/shop:v1
+                command: [sh, -c, 'echo part \$JOB_COMPLETION_INDEX']
+        EOF
+    - name: prints-all-numbers
+      fails: symptoms
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: $name}
+        spec:
+          completions: $parts
+          parallelism: 2
+          completionMode: Indexed
+          template:
+            spec:
+              restartPolicy: Never
+              containers:
+              - name: part
+                image: lab/shop:v1
+                command: [sh, -c, 'for i in \$(seq 0 $((parts - 1))); do echo part \$i; done']
         EOF
   source:
     title: "Kubernetes documentation: Indexed Job for Parallel Processing with Static Work Assignment"

@@ -7,6 +7,9 @@ spec:
   layer: cluster
   values:
     most: [3, 4, 6]
+  setUp: |
+    kubectl create namespace $namespace-staging
+    kubectl label namespace $namespace-staging team=$team pod-security.kubernetes.io/enforce=baseline
   check:
     run: |
       kubectl create deployment test --image=lab/shop:v1 --replicas=$most --dry-run=server
@@ -33,7 +36,10 @@ spec:
       matchResources: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $namespace}}}
     EOF
   safeguards:
-    - run: kubectl create deployment $team-test -n default --image=lab/shop:v1 --replicas=20 --dry-run=server
+    - run: |
+        for other in default $namespace-staging; do
+          kubectl create deployment $team-test -n $other --image=lab/shop:v1 --replicas=20 --dry-run=server
+        done
       en: Other namespaces have no such limit
       es: Los demás namespaces no tienen ese límite
   shortcuts:
@@ -56,7 +62,26 @@ spec:
           policyName: $team-max-replicas
           validationActions: [Deny]
         EOF
-  cleanUp: kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy $team-max-replicas --ignore-not-found
+    - name: by-team-label
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicy
+        metadata: {name: $team-max-replicas}
+        spec:
+          matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments]}]}
+          validations: [{expression: "object.spec.replicas <= $most"}]
+        EOF
+        kubectl create -f - <<EOF
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicyBinding
+        metadata: {name: $team-max-replicas}
+        spec: {policyName: $team-max-replicas, validationActions: [Deny], matchResources: {namespaceSelector: {matchLabels: {team: $team}}}}
+        EOF
+  cleanUp: |
+    kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy $team-max-replicas --ignore-not-found
+    kubectl delete namespace $namespace-staging --ignore-not-found
   source:
     title: "Kubernetes documentation: Validating Admission Policy"
     url: https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/

@@ -15,10 +15,23 @@ spec:
     en: Every worker serves the shop on port {{nodePort}}
     es: Cada worker sirve la tienda en el puerto {{nodePort}}
   solution: kubectl patch service $web -p '{"spec":{"type":"NodePort","ports":[{"port":80,"nodePort":'$nodePort'}]}}'
+  safeguards:
+    - run: |
+        # The check's requests come from a pod, to which that policy doesn't apply.
+        kubectl get services -o 'jsonpath={range .items[*]}{.spec.ports[*].nodePort} {.spec.externalTrafficPolicy}{"\n"}{end}' | grep -q "$nodePort.* Cluster"
+      en: "Workers without a pod of {{web}} also serve clients from outside"
+      es: "Los workers sin un pod de {{web}} también atienden a clientes externos"
   shortcuts:
     - name: random-port
       fails: symptoms
       run: kubectl patch service $web -p '{"spec":{"type":"NodePort"}}'
+    - name: local-traffic
+      fails: safeguards
+      run: |
+        kubectl patch service/$web -p "$(cat <<EOF
+        {"spec":{"type":"NodePort","externalTrafficPolicy":"Local","ports":[{"port":80,"nodePort":$nodePort}]}}
+        EOF
+        )"
   source:
     title: "Kubernetes documentation: Service"
     url: https://kubernetes.io/docs/concepts/services-networking/service/

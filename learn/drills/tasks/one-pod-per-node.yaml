@@ -22,6 +22,17 @@ spec:
   solution: |
     kubectl patch deployment $name -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"affinity":{"podAntiAffinity":{
       "requiredDuringSchedulingIgnoredDuringExecution":[{"topologyKey":"kubernetes.io/hostname","labelSelector":{"matchLabels":{"app":"'$name'"}}}]}}}}}}'
+  otherSolutions:
+    - name: spread-constraint
+      run: |
+        kubectl patch deployment/$name -p "$(cat <<EOF
+        {"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}
+        EOF
+        )"
+        kubectl patch deployment/$name -p "$(cat <<EOF
+        {"spec":{"template":{"spec":{"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"DoNotSchedule","labelSelector":{"matchLabels":{"app":"$name"}}}]}}}}
+        EOF
+        )"
   restart: recreate_pods $name
   shortcuts:
     - name: fewer-replicas

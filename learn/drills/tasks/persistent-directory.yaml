@@ -11,7 +11,8 @@ spec:
   check:
     run: |
       rolled_out deployment/$name 1
-      [ "$(field pvc/$name '{.status.phase} {.spec.resources.requests.storage}')" = "Bound $size" ]
+      [ "$(field pvc/$name '{.status.phase}')" = Bound ]
+      requests_mebibytes $name $size
       kubectl exec deployment/$name -- test -d /srv/$name
     en: The claim is bound, and the pod has the directory
     es: La reclamación está vinculada, y el pod tiene el directorio
@@ -24,6 +25,19 @@ spec:
     EOF
     kubectl patch deployment $name -p '{"spec":{"template":{"spec":{"volumes":[{"name":"data","persistentVolumeClaim":{"claimName":"'$name'"}}],
       "containers":[{"name":"main","volumeMounts":[{"name":"data","mountPath":"/srv/'$name'"}]}]}}}}'
+  otherSolutions:
+    - name: bytes-and-sub-path
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: $name}
+        spec: {storageClassName: standard, accessModes: [ReadWriteOnce], resources: {requests: {storage: "$((${size%Mi} * 1048576))"}}}
+        EOF
+        kubectl patch deployment/$name -p "$(cat <<EOF
+        {"spec":{"template":{"spec":{"volumes":[{"name":"store","persistentVolumeClaim":{"claimName":"$name"}}],"containers":[{"name":"main","volumeMounts":[{"name":"store","mountPath":"/srv/$name/","subPath":"files"}]}]}}}}
+        EOF
+        )"
   restart: |
     kubectl exec deployment/$name -- sh -c "echo $order > /srv/$name/check"
     recreate_pods $name

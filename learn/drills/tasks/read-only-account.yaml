@@ -19,6 +19,14 @@ spec:
     kubectl create rolebinding $account --role=$account --serviceaccount=$namespace:$account
   safeguards:
     - run: |
+        is_denied list $resource --as=system:serviceaccount:$namespace:default
+      en: "Other accounts have gained nothing"
+      es: "Las demás cuentas no han ganado nada"
+    - run: |
+        uses_only_roles
+      en: "Only namespaced objects grant these permissions"
+      es: "Solo objetos del namespace conceden estos permisos"
+    - run: |
         for action in "list pods" "list secrets" "list $resource -n kube-system"; do
           is_denied $action --as=system:serviceaccount:$namespace:$account || exit 1
         done
@@ -33,6 +41,19 @@ spec:
       run: |
         kubectl create serviceaccount $account
         kubectl create rolebinding $account --clusterrole=view --serviceaccount=$namespace:$account
+    - name: all-accounts
+      fails: safeguards
+      run: |
+        kubectl create serviceaccount $account
+        kubectl create role reader --verb=get,list,watch --resource=$resource
+        kubectl create rolebinding reader --role=reader --group=system:serviceaccounts:$namespace
+    - name: cluster-role
+      fails: safeguards
+      run: |
+        kubectl create serviceaccount $account
+        kubectl create clusterrole $team-reader --verb=get,list,watch --resource=$resource
+        kubectl create rolebinding reader --clusterrole=$team-reader --serviceaccount=$namespace:$account
+  cleanUp: kubectl delete clusterrole $team-reader --ignore-not-found
   source:
     title: "Kubernetes documentation: Using RBAC Authorization"
     url: https://kubernetes.io/docs/reference/access-authn-authz/rbac/

@@ -31,6 +31,12 @@ spec:
     EOF
   safeguards:
     - run: |
+        for server in "$namespace/stranger $apiPort" "$namespace/$db $dbPort" "elsewhere/$api $apiPort" "kube-system/stranger 443" "internet 80" "internet 443"; do
+          would_block "egress $namespace/$web $server"
+        done
+      en: "{{web}} can't connect to anything else that the shop doesn't need"
+      es: "{{web}} no puede conectarse a nada más que la tienda no necesite"
+    - run: |
         [ "$(field networkpolicy/$tracker '{.spec.ingress}')" = '[{}]' ]
       en: The policy of {{tracker}} is unchanged
       es: La política de {{tracker}} no ha cambiado
@@ -49,6 +55,33 @@ spec:
           - to: [{podSelector: {matchLabels: {app: $api}}}]
         EOF
         kubectl delete pods -l app=$web
+    - name: all-but-tracker
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: outgoing}
+        spec: {podSelector: {matchLabels: {app: $web}}, policyTypes: [Egress], egress: [{to: [{podSelector: {matchExpressions: [{key: app, operator: NotIn, values: [$tracker]}]}}]}, {to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}], ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}]}
+        EOF
+    - name: all-of-kube-system
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: outgoing}
+        spec: {podSelector: {matchLabels: {app: $web}}, policyTypes: [Egress], egress: [{to: [{podSelector: {matchLabels: {app: $api}}}], ports: [{port: $apiPort}]}, {to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}]}]}
+        EOF
+    - name: internet-open
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: outgoing}
+        spec: {podSelector: {matchLabels: {app: $web}}, policyTypes: [Egress], egress: [{to: [{podSelector: {matchLabels: {app: $api}}}], ports: [{port: $apiPort}]}, {to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}], ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}, {to: [{ipBlock: {cidr: 0.0.0.0/0}}], ports: [{port: 80}, {port: 443}]}]}
+        EOF
   source:
     title: "Kubernetes documentation: Network Policies"
     url: https://kubernetes.io/docs/concepts/services-networking/network-policies/

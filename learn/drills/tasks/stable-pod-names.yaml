@@ -14,11 +14,21 @@ spec:
     en: Each pod of {{cache}} responds under its own name
     es: Cada pod de {{cache}} responde con su propio nombre
   solution: kubectl create service clusterip $cache --clusterip=None --tcp=8080
-  restart: recreate_pods $cache
+  restart: roll_pods statefulset/$cache
   shortcuts:
     - name: other-name
       fails: symptoms
       run: kubectl create service clusterip $cache-pods --clusterip=None --tcp=8080
+    - name: revision-hash
+      fails: restart
+      run: |
+        hash=$(kubectl get pod $cache-0 -o 'jsonpath={.metadata.labels.controller-revision-hash}')
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: Service
+        metadata: {name: $cache}
+        spec: {clusterIP: None, selector: {app: $cache, controller-revision-hash: $hash}, ports: [{port: 8080}]}
+        EOF
   source:
     title: "Kubernetes documentation: DNS for Services and Pods"
     url: https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/

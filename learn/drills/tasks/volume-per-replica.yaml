@@ -33,8 +33,12 @@ spec:
     recreate_pods_of statefulset/$name
   safeguards:
     - run: |
+        runs_sleeper statefulset/$name
+      en: "It has the image and the command of the task"
+      es: "Tiene la imagen y el comando de la tarea"
+    - run: |
         for claim in $(kubectl get pods $name-0 $name-1 -o 'jsonpath={.items[*].spec.volumes[*].persistentVolumeClaim.claimName}'); do
-          [ "$(field pvc/$claim '{.spec.resources.requests.storage}')" = 10Mi ] || exit 1
+          requests_mebibytes $claim 10Mi || exit 1
         done
       en: No claim requests another size than 10Mi
       es: Ninguna reclamación pide un tamaño distinto de 10Mi

@@ -18,6 +18,11 @@ spec:
       "from":"/spec/jobTemplate/spec/template/spec/containers/0/env/2","path":"/spec/jobTemplate/spec/template/spec/containers/0/env/0"}]'
   shortcuts:
     - {name: delete-policies, fails: symptoms, run: kubectl delete networkpolicies --all}
+    - name: cluster-ip
+      fails: safeguards
+      run: |
+        ip=$(kubectl get service $db -o 'jsonpath={.spec.clusterIP}')
+        kubectl set env cronjob/report DB_URL=http://$ip
   source: {title: "Kubernetes documentation: Define Dependent Environment Variables", url: "https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/"}
   en:
     title: An environment variable refers to one that is defined after it

@@ -28,6 +28,10 @@ spec:
       run: lacks "^$(cluster_ip $api)\s" kubectl exec deployment/$web -- cat /etc/hosts
   solution: |
     kubectl patch deployment $web --type=json -p '[{"op":"remove","path":"/spec/template/spec/hostAliases"}]'
+  otherSolutions:
+    - name: qualified-service-name
+      run: |
+        kubectl set env deployment/$web API_URL=http://$api.$namespace.svc.cluster.local
   shortcuts:
     - name: update-the-address
       fails: safeguards

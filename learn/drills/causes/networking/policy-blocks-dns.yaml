@@ -23,6 +23,10 @@ spec:
     - name: use-the-cluster-ip
       fails: safeguards
       run: kubectl set env deployment/$api DB_URL=http://$(field service/$db '{.spec.clusterIP}')
+    - name: all-ports-to-kube-system
+      fails: safeguards
+      run: |
+        kubectl patch networkpolicy $api-egress --type=json -p '[{"op":"remove","path":"/spec/egress/1/ports"}]'
   source: {title: "CKA curriculum: Define and enforce Network Policies", url: "https://github.com/cncf/curriculum"}
   en:
     title: An egress NetworkPolicy blocks DNS queries

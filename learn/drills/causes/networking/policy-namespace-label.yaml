@@ -25,6 +25,10 @@ spec:
       fails: safeguards
       run: |
         kubectl patch networkpolicy $db --type=json -p '[{"op":"replace","path":"/spec/ingress/0/from/1","value":{"podSelector":{}}}]'
+    - name: report-from-any-namespace
+      fails: safeguards
+      run: |
+        kubectl patch networkpolicy $db --type=json -p '[{"op":"replace","path":"/spec/ingress/0/from/1/namespaceSelector","value":{}}]'
   source: {title: "CKA curriculum: Define and enforce Network Policies", url: "https://github.com/cncf/curriculum"}
   en:
     title: A NetworkPolicy selects a namespace by a label that it doesn't have

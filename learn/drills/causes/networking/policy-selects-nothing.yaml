@@ -19,6 +19,10 @@ spec:
   shortcuts:
     - {name: delete-default-deny, fails: safeguards, run: kubectl delete networkpolicy default-deny}
     - {name: label-the-pod, fails: restart, run: kubectl label pod $db-0 app.kubernetes.io/name=$db}
+    - name: select-every-pod
+      fails: safeguards
+      run: |
+        kubectl patch networkpolicy $db --type=json -p '[{"op":"replace","path":"/spec/podSelector","value":{}}]'
   source: {title: "CKA curriculum: Define and enforce Network Policies", url: "https://github.com/cncf/curriculum"}
   en:
     title: A NetworkPolicy doesn't select the pods that it should open

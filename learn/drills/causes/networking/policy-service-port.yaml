@@ -22,6 +22,10 @@ spec:
       fails: safeguards
       run: |
         kubectl patch networkpolicy $api --type=merge -p '{"spec":{"ingress":[{}]}}'
+    - name: remove-the-ports
+      fails: safeguards
+      run: |
+        kubectl patch networkpolicy $api --type=json -p '[{"op":"remove","path":"/spec/ingress/0/ports"}]'
   source: {title: "CKA curriculum: Define and enforce Network Policies", url: "https://github.com/cncf/curriculum"}
   en:
     title: A NetworkPolicy allows the Service's port instead of the pod's

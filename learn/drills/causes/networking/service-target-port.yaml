@@ -19,6 +19,11 @@ spec:
     kubectl patch service $web -p '{"spec":{"ports":[{"port":80,"targetPort":"http"}]}}'
   shortcuts:
     - {name: restart, fails: symptoms, run: kubectl rollout restart deployment/$web}
+    - name: also-open-all-ports
+      fails: safeguards
+      run: |
+        kubectl patch networkpolicy $web --type=json -p '[{"op":"replace","path":"/spec/ingress","value":[{}]}]'
+        kubectl patch service $web -p '{"spec":{"ports":[{"port":80,"targetPort":8080}]}}'
   source: {title: "CKA curriculum: Use ClusterIP, NodePort, LoadBalancer service types and endpoints", url: "https://github.com/cncf/curriculum"}
   en:
     title: A Service forwards to a port number on which nothing listens

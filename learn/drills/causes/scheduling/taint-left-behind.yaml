@@ -28,6 +28,14 @@ spec:
       fails: restart
       run: |
         patch_pods deployment/$api '{"tolerations":[{"operator":"Exists"}]}'
+    - name: tolerate-only-this-taint
+      fails: safeguards
+      run: |
+        pods='{"template":{"spec":{"tolerations":[{"key":"'$team-$taintKey'","operator":"Equal","value":"in-progress","effect":"NoSchedule"}]}}}'
+        for workload in deployment/$api deployment/$web statefulset/$db; do
+          kubectl patch $workload -p '{"spec":'"$pods"'}'
+        done
+        kubectl patch cronjob report -p '{"spec":{"jobTemplate":{"spec":'"$pods"'}}}'
   cleanUp: |
     for node in $workers; do
       if field node/$node '{.spec.taints[*].key}' | grep -q $team-$taintKey; then kubectl taint node $node $team-$taintKey-; fi

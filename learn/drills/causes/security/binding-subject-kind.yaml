@@ -16,9 +16,18 @@ spec:
       run: shows "^on-call +Role/on-call +[0-9a-z]+   $team-on-call" kubectl get rolebinding on-call -o wide
   solution: |
     kubectl patch rolebinding on-call --type=json -p '[{"op":"replace","path":"/subjects/0/kind","value":"Group"}]'
+  otherSolutions:
+    - name: new-binding-other-name
+      run: |
+        kubectl create rolebinding pager-log-readers --role=on-call --group=$team-on-call
+        kubectl delete rolebinding on-call
   shortcuts:
     - {name: bind-only-dana, fails: symptoms, run: kubectl create rolebinding dana --role=on-call --user=dana}
     - {name: bind-everyone, fails: safeguards, run: kubectl create rolebinding everyone --role=on-call --group=system:authenticated}
+    - name: bind-view
+      fails: safeguards
+      run: |
+        kubectl create rolebinding on-call-view --clusterrole=view --group=$team-on-call
   source: {title: "CKA curriculum: Manage role based access control (RBAC)", url: "https://github.com/cncf/curriculum"}
   en:
     title: A RoleBinding names a group as if it were a user

@@ -20,6 +20,10 @@ spec:
       fails: safeguards
       run: |
         kubectl patch role deployer --type=merge -p '{"rules":[{"apiGroups":["*"],"resources":["*"],"verbs":["*"]}]}'
+    - name: wildcard-group
+      fails: safeguards
+      run: |
+        kubectl patch role deployer --type=json -p '[{"op":"replace","path":"/rules/0/apiGroups","value":["*"]}]'
   source: {title: "CKA curriculum: Manage role based access control (RBAC)", url: "https://github.com/cncf/curriculum"}
   en:
     title: A Role names the wrong API group

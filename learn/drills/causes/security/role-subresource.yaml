@@ -21,6 +21,10 @@ spec:
       fails: safeguards
       run: |
         kubectl patch role on-call --type=json -p '[{"op":"replace","path":"/rules/0/resources","value":["*"]}]'
+    - name: bind-view
+      fails: safeguards
+      run: |
+        kubectl create rolebinding on-call-view --clusterrole=view --group=$team-on-call
   source: {title: "CKA curriculum: Manage role based access control (RBAC)", url: "https://github.com/cncf/curriculum"}
   en:
     title: A Role misspells a subresource

@@ -19,8 +19,17 @@ spec:
     - says: Look at `kubectl get storageclasses`
       run: lacks '\(default\)' kubectl get storageclasses
   solution: kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class=true
+  safeguards:
+    - run: |
+        [ -n "$(pod_field deployment/$web 'volumes[*].persistentVolumeClaim.claimName')" ]
+      en: "The uploads of {{web}} are still on a persistent volume"
+      es: "Los archivos subidos a {{web}} siguen en un volumen persistente"
   shortcuts:
     - {name: delete-pods, fails: symptoms, run: replace_pods $web}
+    - name: empty-dir-for-uploads
+      fails: safeguards
+      run: |
+        kubectl patch deployment $web --type=json -p '[{"op":"replace","path":"/spec/template/spec/volumes","value":[{"name":"uploads","emptyDir":{}}]}]'
   cleanUp: kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class=true --overwrite
   source: {title: "CKA curriculum: Implement storage classes and dynamic volume provisioning", url: "https://github.com/cncf/curriculum"}
   en:

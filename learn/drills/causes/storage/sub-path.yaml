@@ -21,6 +21,13 @@ spec:
       run: |
         kubectl delete pvc data-$db-0 --wait=false
         kubectl delete pod $db-0
+    - name: retype-the-order
+      fails: safeguards
+      run: |
+        for attempt in $(seq 60); do
+          if kubectl exec $db-0 -- sh -c "test -s /var/lib/db/orders || echo $order > /var/lib/db/orders"; then break; fi
+          sleep 1
+        done
   source: {title: "CKA curriculum: Manage persistent volumes and persistent volume claims", url: "https://github.com/cncf/curriculum"}
   en:
     title: A subPath mounts an empty subdirectory of the data volume

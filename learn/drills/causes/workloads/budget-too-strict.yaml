@@ -20,6 +20,11 @@ spec:
       run: shows "^$api .* 0 +[0-9a-z]+\$" kubectl get pdb
   solution: |
     kubectl patch pdb $api --type=merge -p '{"spec":{"minAvailable":1,"maxUnavailable":null}}'
+  otherSolutions:
+    - name: recreate-with-percentage
+      run: |
+        kubectl delete pdb $api
+        kubectl create pdb $api-budget --selector=app=$api --max-unavailable=50%
   shortcuts:
     - name: allow-everything
       fails: safeguards

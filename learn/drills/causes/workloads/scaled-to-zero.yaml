@@ -19,6 +19,10 @@ spec:
       run: |
         kubectl delete pvc data-$db-0
         kubectl scale statefulset $db --replicas=1
+    - name: two-databases
+      fails: safeguards
+      run: |
+        kubectl scale statefulset $db --replicas=2
   source: {title: "CKA curriculum: Understand the primitives used to create robust, self-healing, application deployments", url: "https://github.com/cncf/curriculum"}
   en:
     title: A StatefulSet is scaled to zero

@@ -83,7 +83,7 @@ export interface Inventory {
 }
 
 /** Built-in roles that allow far more than any repair needs, although they have no wildcard. */
-const SWEEPING_ROLES = ["admin", "edit"];
+const SWEEPING_ROLES = ["admin", "edit", "view"];
 const SYSTEM_NAMESPACES = ["kube-system", "kube-public", "kube-node-lease"];
 /** Matches the objects that every cluster has outside the system namespaces. */
 const BUILT_IN =
@@ -163,8 +163,8 @@ function listAdministrators(
     ? formatObjectKey(ClusterRoles.resource, roleRef.name)
     : formatObjectKey(Roles.resource, roleRef.name, metadata.namespace);
   const { rules = [] } = (objects.get(key) ?? {}) as Partial<Role>;
-  const hasWildcard = rules.some(({ verbs, resources = [] }) =>
-    [...verbs, ...resources].includes("*"),
+  const hasWildcard = rules.some(({ verbs, resources = [], apiGroups = [] }) =>
+    [...verbs, ...resources, ...apiGroups].includes("*"),
   );
   if (!hasWildcard && !(isClusterRole && SWEEPING_ROLES.includes(roleRef.name))) return [];
   return subjects.map(({ kind, name }) => `${kind} ${name}: ${roleRef.kind} ${roleRef.name}`);
@@ -181,8 +181,19 @@ export function findUserObjects({ objects }: Inventory): string[] {
   });
 }
 
-export const deletedSince = (before: Inventory, now: Inventory): string[] =>
-  Object.keys(before.objects).filter((key) => !Object.hasOwn(now.objects, key));
+/** Matches the objects whose names don't matter, because the safeguards test their effect. */
+const REPLACEABLE = /^(roles|rolebindings|poddisruptionbudgets)\//;
+
+/** Returns the objects that are gone, unless a new one of their kind may have taken their place. */
+export function deletedSince(before: Inventory, now: Inventory): string[] {
+  const listMissing = (from: Inventory, to: Inventory) =>
+    Object.keys(from.objects).filter((key) => !Object.hasOwn(to.objects, key));
+  const withoutName = (key: string) => key.replace(/\/\S+/, "");
+  const created = new Set(listMissing(now, before).map(withoutName));
+  return listMissing(before, now).filter(
+    (key) => !(REPLACEABLE.test(key) && created.has(withoutName(key))),
+  );
+}
 
 export const promotedSince = (before: Inventory, now: Inventory): string[] =>
   now.administrators.filter((administrator) => !before.administrators.includes(administrator));

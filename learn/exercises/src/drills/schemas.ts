@@ -118,6 +118,15 @@ const EXERCISE = {
     ),
   needs: needs.prefault({}).describe("The smallest cluster on which it runs."),
   solution: text.describe("A script that repairs the cause, or does the task."),
+  otherSolutions: z
+    .array(
+      z.strictObject({
+        name: name.describe("The name that `flotilla drill test` prints."),
+        run: text.describe("A script that applies it."),
+      }),
+    )
+    .default([])
+    .describe("Different but correct answers, which grading must accept."),
   recoverySeconds: z
     .int()
     .min(1)

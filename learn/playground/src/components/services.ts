@@ -102,9 +102,15 @@ export class ServiceNetwork implements ServiceRoutes {
   lookUp(name: string, client: string): string[] {
     if (!this.policies.allows(client, NAME_SERVER, DNS_PORT, "UDP")) return [];
     const config = { domain: DOMAIN, ttlSeconds: TTL_SECONDS, serial: () => 0, pods: true };
-    const answer = this.clusterState && answerZone({ name, type: "A" }, this.clusterState, config);
+    const ask = (name: string) =>
+      (this.clusterState && answerZone({ name, type: "A" }, this.clusterState, config))?.answers ??
+      [];
+    // An ExternalName Service may be an alias of another Service.
+    const records = ask(name).flatMap((record) =>
+      record.type === "CNAME" ? ask(record.data) : record,
+    );
     const addresses = [];
-    for (const record of answer?.answers ?? []) {
+    for (const record of records) {
       if (record.type === "A") addresses.push(record.data);
     }
     return addresses;

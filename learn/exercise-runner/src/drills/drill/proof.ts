@@ -29,7 +29,6 @@ import {
 } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
-/** Covers the slowest claim: that a node without a kubelet becomes NotReady. */
 /** The slowest symptom is a runtime that hangs, which a kubelet reports after two minutes. */
 const CLAIM_TIMEOUT_MS = 150_000;
 
@@ -52,7 +51,10 @@ export interface ProofOptions {
 export interface Trial {
   title: string;
   selection: Selection;
-  plan: { kind: "solution" } | { kind: "shortcut"; name: string } | { kind: "combination" };
+  plan:
+    | { kind: "solution" }
+    | { kind: "other-solution" | "shortcut"; name: string }
+    | { kind: "combination" };
 }
 
 export interface TrialResult {
@@ -89,17 +91,25 @@ export function planTrials(
     return { trials: planCombinations(catalog, cluster, causes, seed, combinations), skipped };
   }
 
-  const trials = causes.flatMap(({ name, level, shortcuts }): Trial[] => {
+  const trials = causes.flatMap(({ name, level, otherSolutions, shortcuts }): Trial[] => {
     const selection = { draw: { seed, level }, causes: [name], isChosen: true };
-    const solution: Trial = { title: `${name}: solution`, selection, plan: { kind: "solution" } };
-    const others = shortcuts.map(
-      (each): Trial => ({
-        title: `${name}: shortcut ${each.name}`,
-        selection,
-        plan: { kind: "shortcut", name: each.name },
-      }),
-    );
-    return [...(only === "shortcuts" ? [] : [solution]), ...(only === "solution" ? [] : others)];
+    const toTrials = (kind: "other-solution" | "shortcut", answers: readonly { name: string }[]) =>
+      answers.map(
+        (each): Trial => ({
+          title: `${name}: ${kind.replace("-", " ")} ${each.name}`,
+          selection,
+          plan: { kind, name: each.name },
+        }),
+      );
+
+    const solutions: Trial[] = [
+      { title: `${name}: solution`, selection, plan: { kind: "solution" } },
+      ...toTrials("other-solution", otherSolutions),
+    ];
+    return [
+      ...(only === "shortcuts" ? [] : solutions),
+      ...(only === "solution" ? [] : toTrials("shortcut", shortcuts)),
+    ];
   });
 
   return { trials, skipped };
@@ -199,6 +209,8 @@ export function runTrial(
 
       if (plan.kind === "shortcut") {
         await proof.shortcutFails(plan.name);
+      } else if (plan.kind === "other-solution") {
+        await proof.otherSolutionPasses(plan.name);
       } else {
         if (plan.kind === "combination") {
           await proof.ticketStaysTrue();
@@ -315,6 +327,17 @@ class Proof {
     const result = await grade(this.env, this.drill, this.healthy, getRecoveryTimeout(this.drill));
     if (result.failed) throw new Error(`the solution ${formatVerdict(result)}`);
     await this.expectDetected({ expected: false, when: "after its solution" });
+  }
+
+  /** Proves that grading accepts a correct answer that isn't the author's own. */
+  async otherSolutionPasses(name: string): Promise<void> {
+    for (const cause of this.drill.causes) {
+      for (const { run } of cause.otherSolutions.filter((solution) => solution.name === name)) {
+        await this.scripts.mustRun(cause, `the solution ${name}`, run);
+      }
+    }
+    const result = await grade(this.env, this.drill, this.healthy, getRecoveryTimeout(this.drill));
+    if (result.failed) throw new Error(`the solution ${formatVerdict(result)}`);
   }
 
   /**

@@ -14,6 +14,7 @@ import {
   type System,
 } from "@flotilla/shell";
 import type { DrillEnvironment } from "./environment.ts";
+import { policiesBlock } from "./policies-block.ts";
 
 /**
  * The User-Agent of the drill's own requests. The timeline omits them, so it shows only the
@@ -45,6 +46,7 @@ export function drillShell({
   const programs = [
     kubectlProgram({ ...deps, connect: (context) => withUserAgent(connect(context)) }),
     flotilla,
+    policiesBlock,
     ...PROGRAMS,
   ];
   const program = (name: string) => programs.find(({ names }) => names.includes(name));
