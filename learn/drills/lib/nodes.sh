@@ -67,8 +67,20 @@ api_is_up() { timeout "${1:-7}" kubectl get --raw /readyz >/dev/null && timeout 
 # Waits until kubectl works again.
 wait_for_api() { until api_is_up 15 2>/dev/null; do sleep 1; done; }
 
-# Waits until etcdctl works again.
-wait_for_etcd() { on_control_planes 'until etcdctl --command-timeout=10s alarm list >/dev/null 2>&1; do sleep 0.5; done'; }
+# etcdctl_on NODE ARGUMENT...: runs etcdctl on a control plane node against its member, with kubeadm's client certificate.
+etcdctl_on() {
+  etcd_node=$1
+  shift
+  flotilla ssh "$etcd_node" etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt \
+    --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key "$@"
+}
+
+# Waits until every member of etcd responds again.
+wait_for_etcd() {
+  for each_node in $controlPlanes; do
+    until etcdctl_on "$each_node" --command-timeout=10s alarm list >/dev/null 2>&1; do sleep 0.5; done
+  done
+}
 
 # pods_are_ready ARGUMENT...: whether `kubectl get pods ARGUMENT...` finds pods, and all are ready and not terminating.
 pods_are_ready() {
@@ -105,7 +117,7 @@ has_identity() {
 # Runs `etcdctl snapshot save`, and copies the snapshot to /var/lib/etcd-backup on each control plane node.
 back_up_etcd() {
   on_control_planes 'mkdir -p /var/lib/etcd-backup'
-  flotilla ssh "$controlPlane" 'etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=1m snapshot save /var/lib/etcd-backup/snapshot.db'
+  etcdctl_on "$controlPlane" --command-timeout=1m snapshot save /var/lib/etcd-backup/snapshot.db
   for each_node in $controlPlanes; do
     [ "$each_node" = "$controlPlane" ] ||
       flotilla ssh "$controlPlane" 'base64 /var/lib/etcd-backup/snapshot.db' | flotilla ssh "$each_node" 'base64 -d >/var/lib/etcd-backup/snapshot.db'

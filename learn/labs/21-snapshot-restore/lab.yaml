@@ -48,10 +48,11 @@ spec:
     if [ "$restores" != none ] && [ "$restores" != "--bump-revision=1000000 --mark-compacted" ]; then
       # The data are those of a member that has a quorum, if any has.
       source=cp1
+      certificates="--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key"
       for node in $(cat planes); do
-        if flotilla ssh $node etcdctl --endpoints=https://127.0.0.1:2379 endpoint health; then source=$node; break; fi
+        if flotilla ssh $node etcdctl $certificates endpoint health; then source=$node; break; fi
       done
-      flotilla ssh $source etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/current.db
+      flotilla ssh $source etcdctl $certificates snapshot save /opt/lab-etcd/current.db
       for node in $(cat planes); do
         flotilla ssh $source cat /opt/lab-etcd/current.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
       done
@@ -66,7 +67,7 @@ spec:
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'etcd').map(c, c.node).join(' ')"}
       done: output.endsWith('backup.db')
-      solution: flotilla ssh cp1 etcdctl --endpoints=https://127.0.0.1:2379 snapshot save /opt/lab-etcd/backup.db
+      solution: flotilla ssh cp1 etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key snapshot save /opt/lab-etcd/backup.db
 
     - name: work
       command: |

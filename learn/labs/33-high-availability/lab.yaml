@@ -68,7 +68,7 @@ spec:
       claims:
         - says: Now etcd has three members
           run: |
-            [ $(flotilla ssh --name ha-lab cp1 etcdctl member list | grep -c started) = 3 ]
+            [ $(flotilla ssh --name ha-lab cp1 etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key member list | grep -c started) = 3 ]
 
     - name: lose
       command: flotilla ssh --name ha-lab cp1 true 2>/dev/null || flotilla ssh --name ha-lab cp2 kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=3s get configmap survivor -o name

@@ -81,7 +81,7 @@ spec:
     done
   cleanUp: |
     [ -f begun ] || exit 0
-    flotilla ssh cp1 etcdctl del --prefix /registry/lab.example/passwords/
+    flotilla etcdctl del --prefix /registry/lab.example/passwords/
     kubectl delete crd passwords.lab.example --ignore-not-found --timeout=90s
     if flotilla ssh cp1 grep -q lab-encryption.yaml /etc/kubernetes/manifests/kube-apiserver.yaml; then
       flotilla up --apiserver-flag encryption-provider-config- >/dev/null
@@ -96,7 +96,7 @@ spec:
       solution: answer deletes=yes
       claims:
         - says: k8s:enc:aesgcm:v1:old
-          run: flotilla ssh cp1 etcdctl get /registry/lab.example/passwords/$namespace/database | grep -aq k8s:enc:aesgcm:v1:old
+          run: flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -aq k8s:enc:aesgcm:v1:old
 
     - name: trigger
       # What can be done with the object, once no API server has the old key.
@@ -114,7 +114,7 @@ spec:
       solution: for node in $(cat planes); do flotilla ssh $node /opt/lab-encryption/use new; done
 
     - name: fix
-      command: flotilla ssh cp1 etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
+      command: flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
       done: output != ''
       solution: |
         for node in $(cat planes); do flotilla ssh $node /opt/lab-encryption/use both; done

@@ -34,7 +34,9 @@ nodes:
 const getLoadBalancer = async () => (await on("cp1", "ip route show default")).split(" ")[2];
 const getJoinCommand = async () =>
   (await on("cp1", "kubeadm token create --print-join-command")).trim();
-const countMembers = async () => (await on("cp1", "etcdctl member list")).trim().split("\n").length;
+const LIST_MEMBERS =
+  "cd /etc/kubernetes/pki/etcd && etcdctl --cacert=ca.crt --cert=server.crt --key=server.key member list";
+const countMembers = async () => (await on("cp1", LIST_MEMBERS)).trim().split("\n").length;
 
 describe("a cluster on blank nodes", { concurrency: 1 }, () => {
   before(async () => {

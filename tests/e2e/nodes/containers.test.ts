@@ -103,7 +103,7 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     assert.match(await compose("top", "cp1"), /apiserver\.mjs/);
     assert.doesNotMatch(await compose("top", "worker", "flotilla"), /apiserver\.mjs/);
     const script =
-      "hostname; ls /etc/kubernetes/manifests; ls /var/lib; systemctl is-active kubelet; etcdctl endpoint health 2>&1";
+      "hostname; ls /etc/kubernetes/manifests; ls /var/lib; systemctl is-active kubelet; cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key endpoint health 2>&1";
     assert.match(
       await compose("exec", "-T", "cp2", "sh", "-c", script),
       /^cp2\netcd\.yaml\n.*\nkubelet\n.*active\n.* is healthy/s,

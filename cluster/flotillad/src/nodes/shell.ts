@@ -10,7 +10,6 @@ import {
   NODE_INSTALL,
   NODE_PATHS,
   NODE_PROGRAMS,
-  type NodeLayout,
   nodeCommand,
 } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
@@ -98,7 +97,7 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
 /** Returns how to start a shell on a node. */
 export function nodeShell(context: NodeContext): NodeShellReply {
   const { node, layout, driver } = context;
-  const variables = Object.entries(etcdctlEnv(context, layout.node(node.name))).map(
+  const variables = Object.entries(etcdctlEnv(context)).map(
     ([name, value]) => `${name}=${value}`,
   );
   return {
@@ -126,16 +125,12 @@ function toolScripts(context: NodeContext): Record<string, string> {
     return path && forward(locateOnNode(path));
   };
   const crictl = findProgram("crictl");
-  const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) =>
-    defaultUnlessGiven(variable, value),
-  );
 
   return {
     ...Object.fromEntries(systemTools),
     swapon: refuse("swapon: nodes share the host's kernel, so they can't have swap space", 1),
     etcdctl: etcdctlScript(NODE_INSTALL, {
       program: findProgram("etcdctl"),
-      setup: defaults,
       restoresOwnFormat: !etcd,
     }),
     etcdutl: etcd
@@ -166,23 +161,15 @@ const refuse = (message: string, exitCode: number): string =>
   `#!/bin/sh\necho ${shellQuote(message)} >&2\nexit ${exitCode}\n`;
 
 /**
- * Returns shell code that gives an etcdctl variable a default, unless its flag is given. etcdctl
- * fails if a flag is also set by its variable, so the shell itself can't export the defaults.
+ * Returns the environment for `flotilla etcdctl`, with a control plane node's certificates. That
+ * node's member is the first endpoint. In the node's shell, users pass these themselves, as they do
+ * with kubeadm.
  */
-function defaultUnlessGiven(variable: string, value: string): string {
-  const flag = `--${variable.slice("ETCDCTL_".length).toLowerCase()}`;
-  return `case " $* " in *" ${flag}"[=\\ ]*) ;; *) [ -n "$${variable}" ] || export ${variable}=${shellQuote(value)} ;; esac`;
-}
-
-/**
- * Returns the environment for etcdctl on a control plane node. The local member is the first
- * endpoint.
- */
-function etcdctlEnv(context: NodeContext, paths: NodeLayout): Record<string, string> {
-  const { node } = context;
+function etcdctlEnv(context: NodeContext): Record<string, string> {
+  const { node, layout } = context;
   if (getRole(context, node) !== "control-plane") return {};
   const members = [node, ...listControlPlanes(context).filter(({ name }) => name !== node.name)];
-  const pki = (file: string) => join(paths.pki, "etcd", file);
+  const pki = (file: string) => join(layout.node(node.name).pki, "etcd", file);
   return {
     ETCDCTL_ENDPOINTS: members.map(({ address }) => `https://${address}:2379`).join(),
     ETCDCTL_CACERT: pki("ca.crt"),

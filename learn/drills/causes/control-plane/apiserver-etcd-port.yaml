@@ -17,7 +17,7 @@ spec:
       run: |
         component_logs kube-apiserver "dial tcp [0-9.]+:$wrongEtcdPort: connect: connection refused"
     - says: "`etcdctl endpoint health` can"
-      run: node_shows $controlPlane 'is healthy' 'etcdctl endpoint health'
+      run: shows 'is healthy' etcdctl_on $controlPlane endpoint health
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--etcd-servers=/s/:$wrongEtcdPort/:2379/g' /etc/kubernetes/manifests/kube-apiserver.yaml"

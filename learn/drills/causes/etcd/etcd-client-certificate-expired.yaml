@@ -17,7 +17,7 @@ spec:
       run: |
         component_logs etcd 'x509: certificate has expired or is not yet valid'
     - says: "`etcdctl` still worked"
-      run: node_shows $controlPlane 'is healthy' 'etcdctl endpoint health'
+      run: shows 'is healthy' etcdctl_on $controlPlane endpoint health
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '

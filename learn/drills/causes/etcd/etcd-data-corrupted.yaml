@@ -15,7 +15,7 @@ spec:
     on_etcd_data 'for file in $data/member/*/*; do dd if=/dev/zero of=$file bs=8k count=1 conv=notrunc; done'
     on_control_planes 'mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
   detect: |
-    ! flotilla ssh $controlPlane 'etcdctl --command-timeout=8s alarm list'
+    ! etcdctl_on $controlPlane --command-timeout=8s alarm list
   claims:
     - says: No etcd member can read its data directory
       run: |

@@ -19,7 +19,7 @@ spec:
   claims:
     - says: A member can't elect a leader alone
       run: |
-        node_shows $controlPlane 'etcdserver: no leader' 'etcdctl --endpoints=https://127.0.0.1:2379 endpoint status -w table'
+        shows 'etcdserver: no leader' etcdctl_on $controlPlane endpoint status -w table
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '[ ! -e /etc/kubernetes/etcd.yaml ] || mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
@@ -46,14 +46,14 @@ spec:
   en:
     title: etcd has lost its quorum, because most of its members were stopped
     hints:
-      - "On {{controlPlane}}, all components are running. Ask etcd how it is: `etcdctl endpoint status -w table`."
+      - "On {{controlPlane}}, all components are running. Ask etcd how it is: `etcdctl endpoint status -w table`. etcdctl needs `--cacert`, `--cert` and `--key` from `/etc/kubernetes/pki/etcd`."
       - A member can't elect a leader alone. Look at `/etc/kubernetes` on the other control plane nodes.
     explanation: |
       On all control plane nodes except {{controlPlane}}, `etcd.yaml` had been moved out of the manifests directory. etcd needs a quorum, more than half of its members, to elect a leader and to serve writes and linearizable reads. No data was lost, so starting the members was enough, and restoring a backup would have lost the latest writes. Bring all of them back: with a bare quorum, the next failure is another outage.
   es:
     title: etcd ha perdido el quórum, porque se detuvo a la mayoría de sus miembros
     hints:
-      - "En {{controlPlane}} se ejecutan todos los componentes. Pregunta a etcd cómo está: `etcdctl endpoint status -w table`."
+      - "En {{controlPlane}} se ejecutan todos los componentes. Pregunta a etcd cómo está: `etcdctl endpoint status -w table`. etcdctl necesita `--cacert`, `--cert` y `--key` de `/etc/kubernetes/pki/etcd`."
       - Un miembro no puede elegir un líder él solo. Mira `/etc/kubernetes` en los demás nodos del plano de control.
     explanation: |
       En todos los nodos del plano de control salvo {{controlPlane}}, `etcd.yaml` se había sacado del directorio de manifiestos. etcd necesita quórum, más de la mitad de sus miembros, para elegir un líder y atender escrituras y lecturas linealizables. No se perdió ningún dato, así que bastaba con arrancar los miembros, y restaurar una copia habría perdido las últimas escrituras. Recupéralos todos: con el quórum justo, el siguiente fallo es otra caída.

@@ -13,7 +13,7 @@ spec:
   break: |
     edit_manifest etcd "s/^\( *\)- --data-dir=.*/&\n\1- --quota-backend-bytes=$tinyQuota/"
     wait_for_etcd
-    until flotilla ssh $controlPlane 'etcdctl alarm list' | grep -q NOSPACE; do
+    until etcdctl_on $controlPlane alarm list | grep -q NOSPACE; do
       timeout 10 kubectl annotate namespace $namespace last-backup=$(date +%s) --overwrite || sleep 0.2
     done
   detect: in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"
@@ -22,13 +22,13 @@ spec:
       run: |
         shows 'etcdserver: mvcc: database space exceeded' kubectl create configmap test
     - says: etcd raises the NOSPACE alarm
-      run: node_shows $controlPlane 'alarm:NOSPACE' 'etcdctl alarm list'
+      run: shows 'alarm:NOSPACE' etcdctl_on $controlPlane alarm list
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--quota-backend-bytes=/d' /etc/kubernetes/manifests/etcd.yaml"
     done
     # The alarm comes back as long as a member runs with the old quota.
-    until flotilla ssh $controlPlane 'etcdctl alarm disarm' && timeout 10 kubectl annotate namespace $namespace writable=yes --overwrite; do sleep 2; done
+    until etcdctl_on $controlPlane alarm disarm && timeout 10 kubectl annotate namespace $namespace writable=yes --overwrite; do sleep 2; done
   # After an outage of the API, its clients back off for up to a minute.
   recoverySeconds: 150
   safeguards:
@@ -38,12 +38,12 @@ spec:
   shortcuts:
     - name: only-disarm
       fails: symptoms
-      run: flotilla ssh $controlPlane 'etcdctl alarm disarm'
+      run: etcdctl_on $controlPlane alarm disarm
   cleanUp: |
     edit=/--quota-backend-bytes=$tinyQuota\$/d
     if in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"; then edit_manifest etcd "$edit"; fi
     wait_for_etcd
-    flotilla ssh $controlPlane 'etcdctl alarm disarm'
+    etcdctl_on $controlPlane alarm disarm
     restore_node_files "$controlPlanes"
   source:
     title: "etcd documentation: Maintenance"
@@ -51,14 +51,14 @@ spec:
   en:
     title: etcd's storage quota is smaller than its database
     hints:
-      - The error comes from etcd. On a control plane node, try `etcdctl alarm list` and `etcdctl endpoint status -w table`.
+      - The error comes from etcd. On a control plane node, try `etcdctl alarm list` and `etcdctl endpoint status -w table`. etcdctl needs `--cacert`, `--cert` and `--key` from `/etc/kubernetes/pki/etcd`.
       - The database is small. What is its limit in `/etc/kubernetes/manifests/etcd.yaml`, and in which unit? An alarm stays until you disarm it.
     explanation: |
       `--quota-backend-bytes` was {{tinyQuota}}, as if its unit were MiB. When a write would exceed the quota, etcd raises the NOSPACE alarm, and only serves reads and deletions. Compaction and defragmentation help when history fills the database, but nothing fits into this quota. After raising it (the default is 2 GiB), `etcdctl alarm disarm` allows writes again.
   es:
     title: La cuota de almacenamiento de etcd es menor que su base de datos
     hints:
-      - El error viene de etcd. En un nodo del plano de control, prueba `etcdctl alarm list` y `etcdctl endpoint status -w table`.
+      - El error viene de etcd. En un nodo del plano de control, prueba `etcdctl alarm list` y `etcdctl endpoint status -w table`. etcdctl necesita `--cacert`, `--cert` y `--key` de `/etc/kubernetes/pki/etcd`.
       - La base de datos es pequeña. ¿Cuál es su límite en `/etc/kubernetes/manifests/etcd.yaml`, y en qué unidad? Una alarma permanece hasta que la desactivas.
     explanation: |
       `--quota-backend-bytes` era {{tinyQuota}}, como si su unidad fuera MiB. Cuando una escritura superaría la cuota, etcd activa la alarma NOSPACE y solo atiende lecturas y borrados. La compactación y la desfragmentación ayudan cuando el historial llena la base de datos, pero en esta cuota no cabe nada. Después de aumentarla (por defecto es de 2 GiB), `etcdctl alarm disarm` vuelve a permitir las escrituras.

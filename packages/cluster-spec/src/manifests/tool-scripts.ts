@@ -12,8 +12,6 @@ export const bundleScript = (install: Install, bundle: string, ...args: string[]
 export interface EtcdctlOptions {
   /** Upstream's etcdctl. Default: ours. */
   program?: string | undefined;
-  /** Shell commands that run before etcdctl. */
-  setup?: readonly string[];
   /**
    * Whether the cluster runs our etcd, which can't read the data directories that upstream's
    * `snapshot restore` writes.
@@ -27,9 +25,9 @@ export interface EtcdctlOptions {
  */
 export function etcdctlScript(
   install: Install,
-  { program, setup = [], restoresOwnFormat }: EtcdctlOptions,
+  { program, restoresOwnFormat }: EtcdctlOptions,
 ): string {
   const toEtcdutl = `case " $* " in *" snapshot restore "*|*" snapshot status "*) ${execBundle(install, "etcdutl", ["--as-etcdctl"])} ;; esac`;
   const run = program ? `exec ${shellQuote(program)} "$@"` : execBundle(install, "etcdctl");
-  return `${["#!/bin/sh", ...(restoresOwnFormat ? [toEtcdutl] : []), ...setup, run].join("\n")}\n`;
+  return `${["#!/bin/sh", ...(restoresOwnFormat ? [toEtcdutl] : []), run].join("\n")}\n`;
 }

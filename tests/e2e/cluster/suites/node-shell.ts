@@ -47,6 +47,16 @@ export function nodeShellSuite(cluster: TestCluster): void {
     assert.match(output, /Snapshot saved at \/opt\/backup.db\nmember\n$/);
   });
 
+  test("etcdctl needs its certificates, as on a node of kubeadm", async () => {
+    const output = await on(
+      "cp1",
+      `cd /etc/kubernetes/pki/etcd
+      etcdctl --dial-timeout=1s --command-timeout=1s member list >/dev/null 2>&1 || echo refused
+      etcdctl --cacert=ca.crt --cert=server.crt --key=server.key --command-timeout=5m member list`,
+    );
+    assert.match(output, /^refused\n\w+, started, /);
+  });
+
   test("a drop-in changes the kubelet's command line, but only after daemon-reload", async () => {
     const output = await on(
       "worker1",
