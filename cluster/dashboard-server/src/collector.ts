@@ -19,6 +19,8 @@ export interface Sources {
   unlisted: UnlistedPods;
   /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;
+  /** The state of the host on which this server runs. */
+  host: { isOverloaded: boolean };
   /** Records a version of a Kubernetes object, or its deletion if `object` is undefined. */
   recordObject(key: string, object: unknown): void;
   /** Whether a browser is connected or there was recent activity. */

@@ -14,6 +14,7 @@ import {
   writeAddress,
 } from "./address.ts";
 import type { Collector, Sources } from "./collector.ts";
+import { hostLoad } from "./collectors/host-load.ts";
 import type { CommandBackend } from "./command-routes.ts";
 import { lockRoutes } from "./drill-lock.ts";
 import { Authenticator } from "./http/auth.ts";
@@ -121,7 +122,8 @@ export class DashboardServer<C> {
     } catch (error) {
       log.error("could not start the dashboard", { error });
     }
-    this.observer.start(this.backend.collectors, this.backend.cluster);
+    const { collectors, cluster } = this.backend;
+    this.observer.start((sources) => [...collectors(sources), hostLoad(sources)], cluster);
   }
 
   /**

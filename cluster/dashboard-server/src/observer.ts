@@ -106,6 +106,7 @@ export class Observer {
       nodes: this.nodes,
       unlisted: this.unlisted,
       unknown: new Set(["objects", "etcd"]),
+      host: { isOverloaded: false },
       recordObject: (key, object) =>
         this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
       isWatched: () => this.poller.isWatched,

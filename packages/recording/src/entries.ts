@@ -67,6 +67,8 @@ export interface ClusterEntry {
    * responds, the dashboard shows the last known pods with a warning.
    */
   unknown: ("objects" | "etcd")[];
+  /** Set while the host has too little CPU for its processes, so that everything is late. */
+  isOverloaded?: true;
   /**
    * Set during a drill. Frames then have no events and no faults, and requests for the past are
    * refused.

@@ -1,7 +1,7 @@
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 /** Collects the overall cluster state, including which sections are unavailable. */
-export function clusterState({ live, unknown, isLocked }: Sources): Collector<AnyCluster> {
+export function clusterState({ live, unknown, host, isLocked }: Sources): Collector<AnyCluster> {
   let hasResponded = false;
   return {
     name: "cluster",
@@ -16,6 +16,7 @@ export function clusterState({ live, unknown, isLocked }: Sources): Collector<An
         failover: spec.failover,
         servicesPort: serviceProxy?.port,
         unknown: [...unknown].sort(),
+        ...(host.isOverloaded && { isOverloaded: true }),
         ...(isLocked() && { isLocked: true }),
       });
     },

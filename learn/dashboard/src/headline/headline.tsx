@@ -93,6 +93,11 @@ export function Headline() {
               {texts.unknown[what]}
             </p>
           ))}
+        {!isStarting && cluster?.isOverloaded && (
+          <p class="unknown" role="status">
+            {texts.unknown.overloaded}
+          </p>
+        )}
       </div>
       {isDrill ? (
         <DrillButton />

@@ -26,13 +26,12 @@ function Content() {
   const classroom = useDashboard().labs.classroom.value;
   if (!classroom) return <p class="note">{details.loading}</p>;
   if (classroom.labs.length === 0) return <p class="note">{strings.none}</p>;
-  const { lab, working, isBusy } = classroom;
+  const { lab, working } = classroom;
   return (
     <>
       <p class={working ? "note busy" : "sr-only"} role="status">
         {working && strings.working[working]}
       </p>
-      {lab && isBusy && <p class="note">{strings.busyHost}</p>}
       {lab && working !== "preparing" && <Lab lab={lab} classroom={classroom} />}
       {!lab && !working && <LabList classroom={classroom} />}
     </>

@@ -70,6 +70,7 @@ export const en = {
     objects:
       "The Kubernetes API is unavailable. Showing the last known state of pods and Services.",
     etcd: "No etcd member is reachable. Showing the last known state of the Raft log.",
+    overloaded: "The host is overloaded. This page may be out of date, and timings are unreliable.",
   },
   now: {
     leads: (node: string) => `etcd leader: ${node}.`,

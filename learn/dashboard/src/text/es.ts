@@ -63,6 +63,8 @@ export const es: Texts = {
     objects:
       "La API de Kubernetes no está disponible. Se muestra el último estado conocido de los pods y Services.",
     etcd: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
+    overloaded:
+      "El host está sobrecargado. Esta página puede estar desactualizada, y los tiempos no son fiables.",
   },
   now: {
     leads: (node) => `Líder de etcd: ${node}.`,

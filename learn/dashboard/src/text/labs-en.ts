@@ -30,8 +30,6 @@ export const labsEn = {
     reset: "The lab has been restarted.",
     stop: "The lab has ended, and the cluster has been restored.",
   },
-  busyHost:
-    "Inconclusive: the host is under load from other processes, so timing measurements are unreliable.",
   incomplete: "Lab setup was interrupted. Restart or end the lab.",
   intro: "Introduction",
   step: (number: number, count: number, title: string) => `Step ${number} of ${count}: ${title}`,

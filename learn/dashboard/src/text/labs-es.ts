@@ -31,8 +31,6 @@ export const labsEs: typeof labsEn = {
     reset: "La práctica se ha reiniciado.",
     stop: "La práctica ha terminado y el clúster se ha restaurado.",
   },
-  busyHost:
-    "No concluyente: otros procesos están cargando el host, así que las mediciones de tiempo no son fiables.",
   incomplete: "La preparación de esta práctica se interrumpió. Reiníciala o termínala.",
   intro: "Introducción",
   step: (number, count, title) => `Paso ${number} de ${count}: ${title}`,

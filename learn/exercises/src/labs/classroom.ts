@@ -17,8 +17,6 @@ export interface Classroom {
   working?: "preparing" | "ending";
   /** Whether setup was interrupted, so that the lab must be restarted. */
   isIncomplete?: true;
-  /** Whether the host's CPUs are overloaded, which makes timing measurements unreliable. */
-  isBusy?: true;
 }
 
 export interface LabRow {

@@ -124,12 +124,4 @@ export class BrowserLabEnvironment implements LabEnvironment {
   releaseWatch(): void {
     if (this.classroom.watcher === this) this.classroom.watcher = undefined;
   }
-
-  /**
-   * Returns a load monitor that never reports a busy host. In a busy browser, simulated time slows
-   * down, so load never distorts timings.
-   */
-  watchLoad(): { isBusy(): boolean; stop(): void } {
-    return { isBusy: () => false, stop() {} };
-  }
 }

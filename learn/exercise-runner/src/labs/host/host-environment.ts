@@ -10,7 +10,6 @@ import {
   setNamespace,
 } from "@flotilla/cluster-client/kubeconfig-file.ts";
 import type { LabSpec, Language } from "@flotilla/exercises/labs";
-import { HostLoad, hostCpus } from "@flotilla/process";
 import { waitForLock } from "@flotilla/process/file-lock.ts";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { readSavedFile } from "@flotilla/process/read-input.ts";
@@ -32,9 +31,6 @@ import { labDirs, loadLab } from "./lab-dirs.ts";
 import { hostScripts } from "./script.ts";
 import { SigningKey } from "./signing-key.ts";
 import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
-
-/** The window over which host load is measured. */
-const LOAD_MS = 10_000;
 
 /** The lab environment of a real cluster. All state is in files, which several processes share. */
 export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
@@ -217,11 +213,6 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
 
   releaseWatch(): void {
     releaseWatch(this.dir);
-  }
-
-  watchLoad(): { isBusy(): boolean; stop(): void } {
-    const load = new HostLoad(this.deps.clock, hostCpus, LOAD_MS);
-    return { isBusy: () => load.summary().isBusy, stop: () => load.stop() };
   }
 
   /** Returns the name of the cluster's context in kubeconfig files. */

@@ -89,8 +89,4 @@ export interface LabEnvironment {
   /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
   claimWatch(): boolean;
   releaseWatch(): void;
-  /**
-   * Starts monitoring the host's CPU load, which makes timing measurements unreliable when high.
-   */
-  watchLoad(): { isBusy(): boolean; stop(): void };
 }

@@ -42,7 +42,6 @@ export class LabServer {
   private labs: LabRow[] = [];
   private open: OpenLab | undefined;
   private working: Classroom["working"];
-  private load: ReturnType<LabEnvironment["watchLoad"]> | undefined;
   /** Serializes commands that change the cluster. */
   private readonly mutex = new Mutex();
 
@@ -55,7 +54,6 @@ export class LabServer {
   /** Runs until the signal aborts, then waits for pending cluster changes. */
   async run(signal: AbortSignal): Promise<void> {
     this.labs = getProgress(this.labEnv);
-    this.load = this.labEnv.watchLoad();
     while (!signal.aborted) {
       const current = this.labEnv.activeLab();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
@@ -69,7 +67,6 @@ export class LabServer {
         await sleep(this.clock, POLL_INTERVAL_MS, signal);
       }
     }
-    this.load.stop();
     await this.mutex.drained();
   }
 
@@ -111,7 +108,6 @@ export class LabServer {
       ...(this.open && { lab: cachedView(this.open, language) }),
       ...(working && { working }),
       ...(current?.preparing && !working && { isIncomplete: true }),
-      ...(this.open && !working && this.load?.isBusy() && { isBusy: true }),
     };
     const text = JSON.stringify(classroom);
     if (text !== this.lastSent) this.notify({ classroom });
