@@ -16,13 +16,14 @@ spec:
       record:
         - {name: nodes, value: nodeStatuses.size()}
         - {name: servers, value: "components.filter(c, c.component == 'kube-apiserver').size()"}
+        - {name: planes, value: "components.filter(c, c.component == 'kube-apiserver').map(c, c.node).join(' ')"}
         - {name: scheduler, value: schedulerLeader, when: schedulerLeader != ''}
       ask:
         - {name: count, is: recorded.nodes}
         - {name: leader, is: recorded.scheduler}
-      solution: |
-        answer count="$(kubectl get nodes --no-headers | wc -l)"
-        answer leader="$(flotilla status | sed -n 's/^kube-scheduler@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        count: kubectl get nodes --no-headers | wc -l
+        leader: flotilla status | sed -n 's/^kube-scheduler@\([a-z0-9]*\) .*leader$/\1/p'
       claims:
         - says: begins with `kube-scheduler@` and ends with `leader`
           run: flotilla status | grep -q '^kube-scheduler@.* leader$'
@@ -31,7 +32,6 @@ spec:
       predict:
         - {name: kubectl, is: recorded.apiAnswers}
         - {name: site, is: recorded.siteAnswers}
-      solution: answer kubectl=no site=yes
 
     - name: freeze
       probes: [{name: site, everyMs: 100, http: {service: site}}]
@@ -43,9 +43,11 @@ spec:
         - {name: siteAnswers, value: probe.site.ok > recorded.pages, when: now > at.frozen + 1.5}
         - {name: apiAnswers, value: output == 'yes'}
       command: kubectl get --raw=/readyz --request-timeout=1s >/dev/null 2>&1 && echo yes || echo no
-      solution: |
-        sleep 1
-        for server in $(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p'); do flotilla pause $server; done
+      ask:
+        - {name: page, is: recorded.siteAnswers}
+      mayFail: [kubectl get pods]
+      answers:
+        page: echo yes
       claims:
         - says: Without API servers, no client could read or change objects, but the website stayed up
           run: |
@@ -53,5 +55,3 @@ spec:
 
     - name: thaw
       done: components.all(c, c.state == 'running')
-      solution: |
-        for server in $(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p'); do flotilla resume $server; done

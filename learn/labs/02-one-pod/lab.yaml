@@ -14,24 +14,6 @@ spec:
   steps:
     - name: create
       done: pods.named('pair').is('Ready') && pods.named('pair').status.containerStatuses.size() == 2
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: pair}
-        spec:
-          terminationGracePeriodSeconds: 0
-          volumes: [{name: notes, emptyDir: {}}]
-          containers:
-          - name: server
-            image: lab/web:v1
-            command: [httpd, -f, -p, "$port", -h, /notes]
-            volumeMounts: [{name: notes, mountPath: /notes}]
-          - name: writer
-            image: lab/web:v1
-            command: [sleep, "100000"]
-            volumeMounts: [{name: notes, mountPath: /notes}]
-        EOF
       claims:
         - says: should say `2/2` and `Running`
           run: kubectl get pods | grep -q '^pair  *2/2  *Running'
@@ -41,7 +23,6 @@ spec:
         - {name: volume, is: recorded.volumeShared}
         - {name: files, is: recorded.filesShared}
         - {name: network, is: recorded.networkShared}
-      solution: answer volume=yes files=no network=yes
 
     - name: share
       command: |
@@ -53,10 +34,8 @@ spec:
         - {name: filesShared, value: "output.endsWith('\\nseen')"}
       ask:
         - {name: own, is: recorded.filesShared}
-      solution: |
-        kubectl exec pair -c writer -- sh -c "echo $word > /notes/index.html"
-        kubectl exec pair -c writer -- touch /tmp/own
-        answer own=no
+      answers:
+        own: kubectl exec pair -c server -- ls /tmp | grep -q own && echo yes || echo no
       claims:
         - says: The containers share the volume and the network namespace
           run: |
@@ -67,7 +46,8 @@ spec:
         - {name: ip, value: "pods.named('pair').status.podIP"}
       ask:
         - {name: address, is: recorded.ip}
-      solution: answer address="$(kubectl exec pair -c writer -- hostname -i)"
+      answers:
+        address: kubectl exec pair -c writer -- hostname -i
       claims:
         - says: Both commands print the same
           run: |

@@ -19,14 +19,14 @@ spec:
       predict:
         - {name: pods, is: recorded.total}
         - {name: runs, is: recorded.orphanRuns}
-      solution: answer pods=$((replicas + 1)) runs=yes
 
     - name: remove
       record:
         - {name: orphan, value: "pods.alive().filter(p, !('app' in p.metadata.labels))[0].metadata.name"}
         - {name: total, value: pods.alive().size(), when: "pods.filter(p, 'app' in p.metadata.labels).ready() == my.replicas"}
         - {name: orphanRuns, value: pods.named(recorded.orphan).is('Ready')}
-      solution: kubectl label "$(kubectl get pods -o name | head -1)" app-
+      blanks:
+        NAME: kubectl get pods -o jsonpath='{.items[0].metadata.name}'
       claims:
         - says: is still running, but it no longer matches the selector
           run: |
@@ -37,9 +37,8 @@ spec:
         - {name: owners, value: "pods.named(recorded.orphan).metadata.?ownerReferences.orValue([]).size()"}
       ask:
         - {name: owners, is: recorded.owners}
-      solution: |
-        name=$(kubectl get pods -l '!app' -o name)
-        answer owners="$(kubectl get $name -o jsonpath='{.metadata.ownerReferences[*].name}' | wc -w)"
+      answers:
+        owners: kubectl get pod $orphan -o jsonpath='{.metadata.ownerReferences[*].name}' | wc -w
       claims:
         - says: The ReplicaSet removed its owner reference
           run: |
@@ -50,9 +49,6 @@ spec:
         - {name: after, is: recorded.remaining}
       record:
         - {name: remaining, value: pods.alive().size(), when: "pods.alive().all(p, 'app' in p.metadata.labels) && pods.ready() <= my.replicas"}
-      solution: |
-        answer after=$replicas
-        kubectl label $(kubectl get pods -l '!app' -o name) app=$app
       claims:
         - says: so it deleted one pod
           run: |

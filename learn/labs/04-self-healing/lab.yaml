@@ -39,7 +39,6 @@ spec:
         - {name: podSeconds, is: recorded.podGap, within: 2, unit: seconds}
         - {name: containerSeconds, is: recorded.containerGap, within: 2, unit: seconds}
         - {name: workerSeconds, is: recorded.workerGap, within: 10, unit: seconds}
-      solution: answer podSeconds=2 containerSeconds=1 workerSeconds=10
 
     - name: pod
       shows: workloads
@@ -50,8 +49,8 @@ spec:
           value: "pods.alive().filter(p, !(p.metadata.uid in recorded.uids))[0].metadata.name"
           when: pods.ready() == my.replicas
         - {name: podGap, value: at.podBack - at.podGone}
-      solution: |
-        kubectl delete "$(kubectl get pods -o name | head -1)" --wait=false
+      blanks:
+        NAME: kubectl get pods -o jsonpath='{.items[0].metadata.name}'
 
     - name: container
       shows: pods
@@ -62,8 +61,6 @@ spec:
           value: >-
             pods.named(recorded.container).status.containerStatuses.map(c,
             (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
-      solution: |
-        kubectl exec deployment/$app -- kill 1
       claims:
         - says: counts one restart
           run: |
@@ -81,8 +78,8 @@ spec:
         - {name: noticedAfter, value: at.noticed - at.lost}
         - {name: replaced, value: "true", when: "pods.filter(p, p.spec.nodeName != recorded.lost).ready() == my.replicas"}
         - {name: workerGap, value: at.replaced - at.lost}
-      solution: |
-        flotilla kill "$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
+      blanks:
+        WORKER: kubectl get pods -o jsonpath='{.items[0].spec.nodeName}'
       claims:
         - says: it tainted the node as unreachable
           run: kubectl get node $lost -o 'jsonpath={.spec.taints[*].key}' | grep -q node.kubernetes.io/unreachable
@@ -92,9 +89,6 @@ spec:
         - {name: back, is: recorded.movedBack}
       record:
         - {name: movedBack, value: "pods.alive().exists(p, p.spec.nodeName == recorded.lost)", when: "nodes.named(recorded.lost).is('Ready')"}
-      solution: |
-        answer back=no
-        flotilla start "$(kubectl get nodes --no-headers | sed -n 's/ .*NotReady.*//p' | head -1)"
       claims:
         - says: A pod never moves
           run: |

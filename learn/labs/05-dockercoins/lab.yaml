@@ -13,8 +13,6 @@ spec:
   steps:
     - name: deploy
       done: pods.ready() == 5
-      solution: |
-        for part in redis rng hasher worker webui; do kubectl create deployment $part --image=dockercoins/$part:v0.1; done
       claims:
         - says: the worker can't find `rng`
           run: kubectl logs deployment/worker | grep -q rng
@@ -22,11 +20,6 @@ spec:
     - name: connect
       probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
       done: probe.coins.rates.hashes > 0.0
-      solution: |
-        kubectl expose deployment redis --port=6379
-        kubectl expose deployment rng --port=80
-        kubectl expose deployment hasher --port=80
-        kubectl expose deployment webui --port=80 --type=NodePort
 
     - name: predict
       probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
@@ -34,11 +27,9 @@ spec:
         - {name: before, value: probe.coins.rates.hashes, when: probe.coins.seconds > 3.0 && probe.coins.rates.hashes > 0.0}
       predict:
         - {name: factor, is: recorded.factor, within: 0.7}
-      solution: answer factor=$workers
 
     - name: scale
       done: "pods.filter(p, p.metadata.labels.app == 'worker').ready() == my.workers"
-      solution: kubectl scale deployment worker --replicas=$workers
 
     - name: compare
       probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
@@ -47,7 +38,8 @@ spec:
         - {name: factor, value: double(recorded.after) / double(recorded.before)}
       ask:
         - {name: bottleneck, is: "['worker', 'workers']"}
-      solution: answer bottleneck=worker
+      answers:
+        bottleneck: echo worker
       claims:
         - says: Scaling one microservice raised the throughput
           run: |

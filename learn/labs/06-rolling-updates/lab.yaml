@@ -36,7 +36,6 @@ spec:
       predict:
         - {name: lost, is: recorded.lost}
         - {name: down, is: recorded.outage}
-      solution: answer lost=0 down=no
 
     - name: update
       probes: [{name: site, everyMs: 25, http: {service: "$app"}}]
@@ -46,7 +45,6 @@ spec:
           when: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
         - {name: served, value: probe.site.ok}
         - {name: lost, value: probe.site.failed}
-      solution: kubectl set image deployment/$app web=lab/web:v2
       claims:
         - says: each old pod keeps serving for two seconds after SIGTERM
           run: |
@@ -63,7 +61,10 @@ spec:
             in ['ErrImagePull', 'ImagePullBackOff']
         - {name: working, value: pods.ready()}
         - {name: outage, value: probe.site.gap > 2.0, when: now > at.reason + 1.0}
-      solution: kubectl set image deployment/$app web=lab/web:$bad
+      ask:
+        - {name: ready, is: recorded.working}
+      answers:
+        ready: kubectl get pods | grep -c ' 1/1  *Running '
       claims:
         - says: doesn't terminate any more old pods
           run: |
@@ -73,7 +74,6 @@ spec:
 
     - name: undo
       done: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
-      solution: kubectl rollout undo deployment/$app
       claims:
         - says: keeps the ReplicaSets of its earlier revisions, scaled to 0
           run: |

@@ -22,9 +22,8 @@ spec:
         - {name: address, value: services.named(my.app).spec.clusterIP, when: "services.named(my.app).spec.type == 'NodePort'"}
       ask:
         - {name: address, is: recorded.address}
-      solution: |
-        kubectl expose deployment $app --port=80 --type=NodePort
-        answer address="$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')"
+      answers:
+        address: kubectl get service $app -o jsonpath='{.spec.clusterIP}'
       claims:
         - says: It begins with `10.`
           run: echo $address | grep -q '^10\.'
@@ -32,7 +31,6 @@ spec:
     - name: predict
       predict:
         - {name: share, is: recorded.share, within: 10, unit: percent}
-      solution: answer share=$((100 / replicas))
 
     - name: ask
       probes: [{name: site, everyMs: 20, http: {service: "$app"}}]
@@ -42,7 +40,8 @@ spec:
           value: 100.0 * double(probe.site.answers[probe.site.answers.map(text, text)[0]]) / double(probe.site.ok)
       ask:
         - {name: pods, is: my.replicas}
-      solution: answer pods=$replicas
+      answers:
+        pods: echo $replicas
 
     - name: name
       command: kubectl exec deployment/visitor -- timeout 2 wget -qO- http://$app/
@@ -50,7 +49,8 @@ spec:
         - {name: fullName, value: "my.app + '.lab-services.svc.cluster.local'", when: "output.startsWith('v1 ' + my.app)"}
       ask:
         - {name: name, is: recorded.fullName}
-      solution: answer name="$(kubectl exec deployment/visitor -- nslookup $app.lab-services.svc.cluster.local | sed -n 's/^Name:[[:space:]]*//p' | head -1)"
+      answers:
+        name: kubectl exec deployment/visitor -- nslookup $app.lab-services.svc.cluster.local | sed -n 's/^Name:[[:space:]]*//p' | head -1
       claims:
         - says: From another namespace you would use
           run: kubectl exec deployment/visitor -- timeout 2 wget -qO- http://$app.lab-services/
@@ -62,9 +62,6 @@ spec:
         kubectl exec deployment/visitor -- nslookup $app-pods.lab-services.svc.cluster.local | sed '1,/^$/d' | grep -c ^Address
       record:
         - {name: addresses, value: int(output), when: "services.named(my.app + '-pods').spec.clusterIP == 'None' && int(output) > 0"}
-      solution: |
-        answer addresses=$replicas
-        kubectl expose deployment $app --name=$app-pods --port=80 --cluster-ip=None
       claims:
         - says: one for each ready pod
           run: |

@@ -17,7 +17,6 @@ spec:
     - name: predict
       predict:
         - {name: pods, is: recorded.first}
-      solution: answer pods="$(kubectl get nodes --no-headers -l '!node-role.kubernetes.io/control-plane' | wc -l)"
 
     - name: create
       record:
@@ -27,18 +26,6 @@ spec:
             daemonsets.named(my.app).status.desiredNumberScheduled > 0 &&
             daemonsets.named(my.app).status.desiredNumberScheduled == pods.ready()
         - {name: nodes, value: nodes.size()}
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: apps/v1
-        kind: DaemonSet
-        metadata: {name: $app}
-        spec:
-          selector: {matchLabels: {app: $app}}
-          template:
-            metadata: {labels: {app: $app}}
-            spec:
-              containers: [{name: main, image: "lab/web:v1"}]
-        EOF
       claims:
         - says: There is none on the control plane nodes
           run: |
@@ -49,8 +36,8 @@ spec:
         - {name: taint, value: "nodes.filter(n, n.spec.?taints.orValue([]).size() > 0)[0].spec.taints[0].key"}
       ask:
         - {name: taint, is: "[recorded.taint, recorded.taint + ':NoSchedule']"}
-      solution: |
-        answer taint="$(kubectl get nodes -o jsonpath='{.items[*].spec.taints[0].key}' | cut -d' ' -f1)"
+      answers:
+        taint: kubectl get nodes -o jsonpath='{.items[*].spec.taints[0].key}' | cut -d' ' -f1
       claims:
         - says: Look for the line `Taints:`
           run: |
@@ -64,8 +51,6 @@ spec:
           when: >-
             pods.ready() == nodes.size() && pods.size() == nodes.size() && pods.all(p,
             p.metadata.labels['controller-revision-hash'] == pods[0].metadata.labels['controller-revision-hash'])
-      solution: |
-        kubectl patch daemonset $app -p '{"spec":{"template":{"spec":{"tolerations":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]}}}}'
 
     - name: cordon
       predict:
@@ -77,11 +62,8 @@ spec:
           value: "pods.filter(p, p.spec.nodeName == recorded.cordoned)[0].metadata.uid"
         - {name: gone, value: "true", when: "!pods.alive().exists(p, p.metadata.uid == recorded.uid)"}
         - {name: returned, value: "pods.exists(p, p.spec.nodeName == recorded.cordoned && p.metadata.uid != recorded.uid)", when: now > at.gone + 1.5}
-      solution: |
-        answer returns=yes
-        kubectl cordon worker1
-        sleep 1
-        kubectl delete "$(kubectl get pods --field-selector spec.nodeName=worker1 -o name | head -1)"
+      blanks:
+        NAME: kubectl get pods --field-selector spec.nodeName=worker1 -o jsonpath='{.items[0].metadata.name}'
       claims:
         - says: The pod was recreated although
           run: |

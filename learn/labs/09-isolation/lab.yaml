@@ -23,10 +23,12 @@ spec:
       record:
         - {name: hard, value: "int(resourcequotas[0].status.hard.pods)", when: "resourcequotas[0].status.hard.pods == string(my.limit)"}
         - {name: pods, value: pods.ready(), when: "pods.ready() == my.limit && replicasets.exists(r, r.is('ReplicaFailure'))"}
-      solution: |
-        answer pods=$limit
-        kubectl create quota small --hard=pods=$limit
-        kubectl scale deployment $app --replicas=8
+      ask:
+        - {name: quota, is: "'small'"}
+      answers:
+        quota: |
+          until flotilla why deployment/$app | grep -q 'exceeded quota'; do sleep 1; done
+          flotilla why deployment/$app | sed -n 's/.*exceeded quota: \([a-z]*\).*/\1/p' | head -1
       claims:
         - says: The API server rejected the extra pods at admission
           run: kubectl get events --field-selector reason=FailedCreate | grep -q 'exceeded quota'
@@ -40,9 +42,7 @@ spec:
         - {name: account, value: my.who, when: "serviceaccounts.exists(a, a.metadata.name == my.who)"}
         - {name: may, value: output == 'yes', when: "output in ['yes', 'no'] && now > at.account + 0.8"}
       command: kubectl auth can-i list pods --as=system:serviceaccount:$namespace:$who || true
-      solution: |
-        answer may=no
-        kubectl create serviceaccount $who
+      mayFail: [can-i list pods]
       claims:
         - says: The answer was "no"
           run: |
@@ -56,9 +56,7 @@ spec:
         kubectl auth can-i list secrets --as=system:serviceaccount:$namespace:$who || true
       record:
         - {name: secrets, value: "output.endsWith('yes')", when: "output.startsWith('yes')"}
-      solution: |
-        answer secrets=no
-        kubectl create rolebinding reader --clusterrole=view --serviceaccount=$namespace:$who
+      mayFail: [can-i list secrets]
       claims:
         - says: can now read pods, but not Secrets
           run: |
@@ -71,14 +69,7 @@ spec:
         kubectl exec deployment/$app -- timeout 3 wget -qO- http://$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')/ >/dev/null 2>&1 && echo open || echo closed
       record:
         - {name: closed, value: output, when: networkpolicies.size() > 0 && output == 'closed'}
-      solution: |
-        for i in 1 2 3; do kubectl exec deployment/$app -- wget -qO- http://$app/; done
-        kubectl apply -f - <<EOF
-        apiVersion: networking.k8s.io/v1
-        kind: NetworkPolicy
-        metadata: {name: closed}
-        spec: {podSelector: {}, policyTypes: [Ingress]}
-        EOF
+      mayFail: [wget]
       claims:
         - says: A pod can always reach itself
           run: kubectl exec deployment/$app -- sh -c 'timeout 2 wget -qO- http://$(hostname -i)/'

@@ -15,31 +15,10 @@ spec:
       record:
         - {name: uid, value: pods.named('db-0').metadata.uid, when: pods.named('db-0').is('Ready')}
         - {name: claim, value: "persistentvolumeclaims.filter(c, c.status.phase == 'Bound')[0].metadata.name"}
-      solution: |
-        cat >db.yaml <<EOF
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata: {name: db}
-        spec:
-          serviceName: db
-          selector: {matchLabels: {app: db}}
-          template:
-            metadata: {labels: {app: db}}
-            spec:
-              containers:
-              - name: db
-                image: lab/web:v1
-                volumeMounts: [{name: data, mountPath: /data}]
-          volumeClaimTemplates:
-          - metadata: {name: data}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Mi}}}
-        EOF
-        kubectl apply -f db.yaml
 
     - name: write
       command: kubectl exec db-0 -- cat /data/note /tmp/note
       done: "output == my.word + '\\n' + my.word"
-      solution: kubectl exec db-0 -- sh -c "echo $word | tee /data/note /tmp/note"
 
     - name: delete
       predict:
@@ -53,9 +32,7 @@ spec:
         - {name: sameName, value: pods.alive().size() == 1}
         - {name: dataStayed, value: output.startsWith(my.word), when: "now > at.newUid + 1.2 && output != ''"}
         - {name: tmpStayed, value: output.endsWith(my.word)}
-      solution: |
-        answer name=yes data=yes tmp=no
-        kubectl delete pod db-0
+      mayFail: [cat /tmp/note]
       claims:
         - says: The new pod has the old name, and got the old volume
           run: |
@@ -66,9 +43,6 @@ spec:
         - {name: claim, is: recorded.claimStayed}
       record:
         - {name: claimStayed, value: persistentvolumeclaims.alive().size() > 0, when: statefulsets.size() == 0 && pods.alive().size() == 0}
-      solution: |
-        answer claim=yes
-        kubectl delete statefulset db
       claims:
         - says: The claim stays
           run: |
@@ -77,4 +51,3 @@ spec:
     - name: again
       command: kubectl exec db-0 -- cat /data/note
       done: output == my.word && statefulsets.size() == 1
-      solution: kubectl apply -f db.yaml

@@ -30,7 +30,6 @@ spec:
     - name: predict
       predict:
         - {name: changes, is: recorded.changed}
-      solution: answer changes=no
 
     - name: change
       command: |
@@ -39,8 +38,6 @@ spec:
       record:
         - {name: written, value: my.language, when: "output.startsWith(my.language + ' ')"}
         - {name: changed, value: output.endsWith(my.language), when: now > at.written + 1.5}
-      solution: |
-        kubectl patch configmap settings -p "{\"data\":{\"LANGUAGE\":\"$language\"}}"
       claims:
         - says: the container still has the old one
           run: |
@@ -49,13 +46,12 @@ spec:
     - name: restart
       command: kubectl exec deployment/shop -- sh -c 'echo "$LANGUAGE"'
       done: output == my.language
-      solution: kubectl rollout restart deployment/shop
 
     - name: secret
       ask:
         - {name: password, is: my.password}
-      solution: |
-        answer password="$(kubectl get secret database -o jsonpath='{.data.password}' | base64 -d)"
+      answers:
+        password: kubectl get secret database -o jsonpath='{.data.password}' | base64 -d
       claims:
         - says: the role `view` leaves Secrets out
           run: kubectl get clusterrole view -o yaml | grep -q ' pods$' && ! kubectl get clusterrole view -o yaml | grep -q ' secrets$'
@@ -68,9 +64,8 @@ spec:
         - {name: found, value: int(output)}
       ask:
         - {name: files, is: recorded.found}
-      solution: |
-        answer readable=yes
-        answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) /var/lib/etcd | wc -l")"
+      answers:
+        files: flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) /var/lib/etcd | wc -l"
       claims:
         - says: Anyone with access to the disk or a backup can read it
           run: |

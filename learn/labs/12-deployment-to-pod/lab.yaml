@@ -23,11 +23,9 @@ spec:
         - {name: deployments, is: recorded.deployments}
         - {name: pods, is: recorded.podsAtFirst}
       record:
+        - {name: planes, value: "components.filter(c, c.component == 'kube-scheduler').map(c, c.node).join(' ')"}
         - {name: deployments, value: deployments.size(), when: deployments.size() > 0}
         - {name: podsAtFirst, value: pods.size(), when: now > at.deployments + 1.0}
-      solution: |
-        answer deployments=1 pods=0
-        kubectl create deployment $app --image=lab/web:v1 --replicas=$replicas
       claims:
         - says: The Deployment exists, and nothing else happens
           run: |
@@ -41,9 +39,6 @@ spec:
         - {name: created, value: pods.size(), when: pods.size() == my.replicas}
         - {name: sets, value: replicasets.size()}
         - {name: running, value: pods.ready(), when: now > at.created + 1.0}
-      solution: |
-        answer created=$replicas running=0
-        for part in $(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .*/\1/p'); do flotilla resume $part; done
       claims:
         - says: The pods are `Pending`
           run: |
@@ -56,11 +51,11 @@ spec:
       record:
         - {name: placed, value: "pods.map(p, p.spec.nodeName).join(', ')", when: "pods.all(p, p.spec.nodeName != '')"}
         - {name: ready, value: pods.ready(), when: pods.ready() == my.replicas}
-      solution: |
-        for part in $(flotilla status | sed -n 's/^\(kube-scheduler@[a-z0-9]*\) .*/\1/p'); do flotilla resume $part; done
 
     - name: order
       ask:
         - {name: first, is: "'kube-apiserver'"}
         - {name: last, is: "'kubelet'"}
-      solution: answer first=kube-apiserver last=kubelet
+      answers:
+        first: echo kube-apiserver
+        last: echo kubelet

@@ -13,8 +13,8 @@ spec:
         - {name: first, value: etcdLeader, when: etcdLeader != ''}
       ask:
         - {name: leader, is: recorded.first}
-      solution: |
-        answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        leader: flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p'
       claims:
         - says: Three lines begin with `etcd@`. One of them ends with `leader`
           run: |
@@ -24,7 +24,6 @@ spec:
       predict:
         - {name: next, is: recorded.newLeader}
         - {name: seconds, is: recorded.gap, within: 1, unit: seconds}
-      solution: answer next=cp2 seconds=1
 
     - name: kill
       probes: [{name: writes, everyMs: 20, write: true}]
@@ -35,9 +34,6 @@ spec:
         - {name: newTerm, value: term, when: etcdLeader == recorded.newLeader}
         # The outage ends when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
-      solution: |
-        kubectl create configmap killed --from-literal=node="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
-        flotilla kill etcd-leader
       claims:
         - says: Each election begins a new term
           run: |
@@ -50,7 +46,5 @@ spec:
           when: etcdLeader != '' && components.exists(c, c.component == 'etcd' && c.node == recorded.oldLeader && c.state == 'running')
       ask:
         - {name: now, is: recorded.role}
-      solution: |
-        sleep 2
-        killed="$(kubectl get configmap killed -o jsonpath='{.data.node}')"
-        if flotilla status | grep "^etcd@$killed " | grep -q leader; then answer now=leader; else answer now=follower; fi
+      answers:
+        now: flotilla status | grep "^etcd@$oldLeader " | grep -q leader && echo leader || echo follower

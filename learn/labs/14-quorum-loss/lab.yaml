@@ -18,7 +18,6 @@ spec:
         - {name: one, is: recorded.oneWrites}
         - {name: two, is: recorded.twoWrites}
         - {name: site, is: recorded.siteAnswers}
-      solution: answer one=yes two=no site=yes
 
     - name: one
       probes: [{name: writes, everyMs: 50, write: true}]
@@ -26,7 +25,6 @@ spec:
         - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].node"}
         # If the leader was paused, writes only succeed again after an election.
         - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5 && probe.writes.silence < 1.0 || now > at.frozen + 15.0}
-      solution: flotilla pause etcd@cp1
       claims:
         - says: so etcd stays available
           run: |
@@ -42,9 +40,7 @@ spec:
         - {name: pages, value: probe.site.ok}
         - {name: twoWrites, value: probe.writes.silence < 1.5, when: now > at.count + 3.0}
         - {name: siteAnswers, value: probe.site.ok > recorded.pages}
-      solution: |
-        sleep 1
-        flotilla pause etcd@cp2
+      mayFail: [kubectl create configmap two, kubectl get pods]
       claims:
         - says: it can't commit writes without a quorum
           run: |
@@ -63,6 +59,5 @@ spec:
         - {name: again, value: probe.writes.ok, when: probe.writes.ok > 0 && probe.writes.silence < 1.0}
       ask:
         - {name: five, is: "2"}
-      solution: |
-        flotilla resume etcd@cp2
-        answer five=2
+      answers:
+        five: echo 2

@@ -15,14 +15,13 @@ spec:
         - {name: far, value: "components.filter(c, c.component == 'etcd' && c.node != recorded.leader)[1].node"}
       ask:
         - {name: leader, is: recorded.leader}
-      solution: |
-        answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        leader: flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p'
 
     - name: predict
       predict:
         - {name: elections, is: recorded.elections}
         - {name: writes, is: recorded.writes}
-      solution: answer elections=0 writes=yes
 
     - name: cut
       probes: [{name: writes, everyMs: 50, write: true}]
@@ -31,10 +30,6 @@ spec:
         - {name: cut, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.near)"}
         - {name: elections, value: term - recorded.term, when: now > at.cut + 10.0}
         - {name: writes, value: probe.writes.silence < 2.0}
-      solution: |
-        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
-        near="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"
-        flotilla chaos inject partition "$leader" "$near" --for 2m
       claims:
         - says: "ignored the request: it still receives the leader's heartbeats"
           run: |
@@ -51,12 +46,6 @@ spec:
         - {name: alone, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.far)"}
         - {name: next, value: etcdLeader, when: etcdLeader != '' && etcdLeader != recorded.leader}
         - {name: gap, value: probe.writes.gap, when: now > at.next + 1.0 && probe.writes.silence < 0.5}
-      solution: |
-        answer next=cp2
-        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
-        for other in $(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader"); do
-          flotilla chaos inject partition "$leader" "$other" --for 2m
-        done
       claims:
         - says: "{{far}} was the only one who could win"
           run: |
@@ -68,10 +57,8 @@ spec:
         - {name: last, value: etcdLeader, when: etcdLeader != '' && now > at.whole + 1.0}
       ask:
         - {name: last, is: recorded.last}
-      solution: |
-        flotilla chaos stop --all
-        sleep 2
-        answer last="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        last: flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p'
       claims:
         - says: Its return caused no new election
           run: |

@@ -14,15 +14,14 @@ spec:
         - {name: follower, value: "components.filter(c, c.component == 'etcd' && c.node != recorded.leader)[0].node"}
       ask:
         - {name: leader, is: recorded.leader}
-      solution: |
-        answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        leader: flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p'
 
     - name: predict
       predict:
         - {name: one, is: recorded.oneTime, within: 0.3, unit: seconds}
         - {name: two, is: recorded.twoTime, within: 0.3, unit: seconds}
         - {name: replaced, is: recorded.replaced}
-      solution: answer one=0.8 two=1 replaced=no
 
     - name: one
       probes: [{name: writes, everyMs: 10, write: true}]
@@ -30,9 +29,6 @@ spec:
         - {name: slow, value: "true", when: "slowDisks == [recorded.leader]"}
         - {name: oneWrites, value: probe.writes.ok, when: now > at.slow + 1.0}
         - {name: oneTime, value: 4.0 / double(probe.writes.ok - recorded.oneWrites), when: now > at.oneWrites + 4.0 && probe.writes.ok > recorded.oneWrites}
-      solution: |
-        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
-        flotilla chaos inject slow-disk "$leader" --latency 500ms --for 3m
       claims:
         - says: it can't go on until its own flush has finished
           run: case $oneTime in 0.[0-3]* | 0) exit 1 ;; esac
@@ -44,11 +40,6 @@ spec:
         - {name: twoWrites, value: probe.writes.ok, when: now > at.bothSlow + 1.0}
         - {name: twoTime, value: 8.0 / double(probe.writes.ok - recorded.twoWrites), when: now > at.twoWrites + 8.0 && probe.writes.ok > recorded.twoWrites}
         - {name: replaced, value: etcdLeader != recorded.leader, when: etcdLeader != ''}
-      solution: |
-        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
-        follower="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"
-        flotilla chaos inject slow-disk "$follower" --latency 500ms --for 3m
 
     - name: repair
       done: slowDisks.size() == 0
-      solution: flotilla chaos stop --all

@@ -80,11 +80,9 @@ spec:
       ask:
         - {name: holder, is: my.first}
         - {name: node, is: recorded.node}
-      solution: |
-        for seller in $first $second; do
-          if kubectl logs $seller | grep -q sold; then answer holder=$seller; fi
-        done
-        answer node="$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+      answers:
+        holder: for seller in $first $second; do if kubectl logs $seller | grep -q sold; then echo $seller; fi; done
+        node: kubectl get pod $first -o jsonpath='{.spec.nodeName}'
       claims:
         - says: The other one waits, and logs nothing
           run: |
@@ -98,9 +96,6 @@ spec:
         - {name: paused, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.node && n.state == 'paused')"}
         - {name: took, value: "true", when: output != ''}
         - {name: takeover, value: at.took - at.paused}
-      solution: |
-        answer seconds=10
-        flotilla pause "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
 
     - name: resume
       predict:
@@ -110,9 +105,6 @@ spec:
       record:
         - {name: resumed, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.node && n.state == 'running')"}
         - {name: twice, value: int(output), when: now > at.resumed + 15.0}
-      solution: |
-        answer both=no
-        flotilla resume "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
       claims:
         - says: keeps selling, unaware that the lease has expired
           run: |
@@ -124,10 +116,10 @@ spec:
         - {name: refused, value: output, when: output != ''}
       ask:
         - {name: refused, is: recorded.refused}
-      solution: |
-        kubectl exec etcd -- etcdctl put office/fence yes
-        until kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
-        answer refused="$(kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p')"
+      answers:
+        refused: |
+          until kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
+          kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p'
       claims:
         - says: the message is in the logs of the previous container
           run: kubectl logs $first --previous --tail=3 | grep -q refused

@@ -42,9 +42,8 @@ spec:
         - {name: revision, value: int(output)}
       ask:
         - {name: revision, is: recorded.revision}
-      solution: |
-        kubectl exec station -- etcdctl get train/ --prefix
-        answer revision="$(kubectl exec station -- etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
+      answers:
+        revision: kubectl exec station -- etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/'
       claims:
         - says: the first train had 2
           run: |
@@ -60,10 +59,9 @@ spec:
       ask:
         - {name: train, is: "[my.moved, 'train/' + my.moved]"}
         - {name: platform, is: my.platform}
-      solution: |
-        sleep 3
-        events="$(kubectl exec station -- timeout 5 etcdctl watch train/ --prefix --rev=9 || true)"
-        answer train="$(echo "$events" | sed -n 's/^train.//p')" platform="$(echo "$events" | tail -n 1)"
+      answers:
+        train: kubectl exec station -- timeout 2 etcdctl watch train/ --prefix --rev=9 | sed -n 's/^train.//p'
+        platform: kubectl exec station -- timeout 2 etcdctl watch train/ --prefix --rev=9 | tail -n 1
 
     - name: longer
       # The station cancels a train and compacts its history, once. Then all events since the beginning are requested.
@@ -80,10 +78,9 @@ spec:
         - {name: told, value: output.contains('DELETE'), when: output != ''}
       ask:
         - {name: reason, is: "['compacted', 'has been compacted', 'required revision has been compacted', 'etcdserver: mvcc: required revision has been compacted', 'compaction', 'compactada', 'compactado', 'compactación']"}
-      solution: |
-        answer told=yes
-        sleep 5
-        answer reason="$(kubectl exec station -- timeout 5 etcdctl watch train/ --prefix --rev=9 2>&1 | sed -n 's/.*been \(compacted\).*/\1/p')"
+      mayFail: [etcdctl watch]
+      answers:
+        reason: kubectl exec station -- timeout 5 etcdctl watch train/ --prefix --rev=9 2>&1 | sed -n 's/.*been \(compacted\).*/\1/p'
       claims:
         - says: etcd can't send events that it has compacted
           run: |
@@ -92,10 +89,11 @@ spec:
     - name: ghost
       ask:
         - {name: ghost, is: "[my.cancelled, 'train/' + my.cancelled]"}
-      solution: |
-        for train in alba brisa cometa duero estrella faro gaviota; do
-          kubectl exec station -- etcdctl get train/$train | grep -q . || answer ghost=$train
-        done
+      answers:
+        ghost: |
+          for train in alba brisa cometa duero estrella faro gaviota; do
+            kubectl exec station -- etcdctl get train/$train | grep -q . || echo $train
+          done
       claims:
         - says: the new one has six
           run: |
@@ -104,5 +102,6 @@ spec:
     - name: kubernetes
       ask:
         - {name: error, is: "'Expired'"}
-      solution: |
-        answer error="$(kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=1&resourceVersionMatch=Exact" 2>&1 | sed -n 's/.*(\(.*\)).*/\1/p')"
+      mayFail: [resourceVersion=1]
+      answers:
+        error: kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=1&resourceVersionMatch=Exact" 2>&1 | sed -n 's/.*(\(.*\)).*/\1/p'

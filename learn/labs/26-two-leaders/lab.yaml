@@ -13,8 +13,8 @@ spec:
         - {name: boss, value: controllerManagerLeader, when: controllerManagerLeader != ''}
       ask:
         - {name: boss, is: recorded.boss}
-      solution: |
-        answer boss="$(flotilla status | sed -n 's/^kube-controller-manager@\([a-z0-9]*\) .*leader$/\1/p')"
+      answers:
+        boss: flotilla status | sed -n 's/^kube-controller-manager@\([a-z0-9]*\) .*leader$/\1/p'
       claims:
         - says: The Lease records its holder and the time of the last renewal
           run: kubectl get lease kube-controller-manager -n kube-system -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' | grep -q "^$boss.* 2"
@@ -23,14 +23,12 @@ spec:
       predict:
         - {name: seconds, is: recorded.takeover, within: 5, unit: seconds}
         - {name: goesOn, is: recorded.goesOn}
-      solution: answer seconds=10 goesOn=no
 
     - name: pause
       record:
         - {name: asleep, value: "components.filter(c, c.component == 'kube-controller-manager' && c.state == 'paused')[0].node"}
         - {name: second, value: controllerManagerLeader, when: "controllerManagerLeader != '' && controllerManagerLeader != recorded.asleep"}
         - {name: takeover, value: at.second - at.asleep}
-      solution: flotilla pause controller-manager-leader
 
     - name: wake
       record:
@@ -40,7 +38,6 @@ spec:
           value: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts - recorded.restarts"
           when: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts > recorded.restarts"
         - {name: goesOn, value: controllerManagerLeader == recorded.asleep, when: controllerManagerLeader != ''}
-      solution: flotilla resume "$(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .* paused .*/\1/p')"
       claims:
         - says: it is now on standby
           run: |

@@ -41,7 +41,6 @@ spec:
         - {name: site, is: recorded.siteAnswers}
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'kubelet').map(c, c.node).join(' ')"}
-      solution: answer evicted=$replicas site=yes
 
     - name: all
       probes: [{name: site, everyMs: 100, http: {service: $app}}]
@@ -57,8 +56,7 @@ spec:
         - {name: dark, value: probe.site.silence}
         - {name: pods, value: "pods.map(p, p.metadata.name)"}
         - {name: address, value: "pods.filter(p, has(p.status.podIP))[0].status.podIP"}
-      solution: &pause |
-        for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla pause kubelet@$node; done
+      mayFail: [curl]
       claims:
         - says: and stops evictions
           run: |
@@ -70,9 +68,8 @@ spec:
     - name: ask
       ask:
         - {name: pod, is: "recorded.pods + recorded.pods.map(name, 'v1 ' + name)"}
-      solution: |
-        address=$(kubectl get pods -o jsonpath='{.items[0].status.podIP}')
-        answer pod="$(flotilla ssh cp1 curl -s $address | cut -d ' ' -f 2)"
+      answers:
+        pod: flotilla ssh cp1 curl -s $address | cut -d ' ' -f 2
 
     - name: back
       probes: [{name: site, everyMs: 100, http: {service: $app}}]
@@ -80,8 +77,6 @@ spec:
         - {name: again, value: "true", when: "probe.site.ok > 0 && nodes.all(n, n.is('Ready'))"}
         - {name: outage, value: at.again - at.dark + recorded.dark}
         - {name: survived, value: "pods.filter(p, p.is('Ready') && p.status.containerStatuses[0].restartCount == 0).size()", when: pods.ready() == my.replicas}
-      solution: |
-        for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla resume kubelet@$node; done
       claims:
         - says: without a single restart
           run: |
@@ -89,8 +84,6 @@ spec:
 
     - name: fix
       done: services.named(my.app).spec.publishNotReadyAddresses
-      solution: |
-        kubectl patch service $app -p '{"spec": {"publishNotReadyAddresses": true}}'
 
     - name: again
       probes: [{name: site, everyMs: 100, http: {service: $app}}]
@@ -98,4 +91,3 @@ spec:
         - {name: silentAgain, value: "true", when: *silent}
         - {name: noneReady, value: "true", when: pods.ready() == 0}
         - {name: holds, value: probe.site.ok > 0 && probe.site.silence < 3.0, when: now > at.noneReady + 10.0, compare: exact}
-      solution: *pause

@@ -33,7 +33,6 @@ spec:
       predict:
         - {name: killed, is: recorded.killedAfter, within: 3, unit: seconds}
         - {name: frozen, is: recorded.frozenAfter, within: 5, unit: seconds}
-      solution: answer killed=1 frozen=10
 
     - name: container
       shows: workloads
@@ -43,7 +42,6 @@ spec:
           value: >-
             pods.named(recorded.restarted).status.containerStatuses.map(c,
             (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
-      solution: kubectl exec deployment/$app -- kill 1
 
     - name: node
       record:
@@ -52,7 +50,6 @@ spec:
         - {name: noticed, value: "true", when: "!nodes.named(recorded.silent).is('Ready')"}
         - {name: frozenAfter, value: at.noticed - at.silent}
         - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != recorded.silent)"}
-      solution: flotilla pause worker1
       claims:
         - says: Until then, the pods on {{silent}} remained endpoints of the Service
           run: |
@@ -66,9 +63,6 @@ spec:
         - name: anyRestart
           value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].restartCount) != recorded.uptime"
           when: "nodes.named(recorded.silent).is('Ready') && pods.filter(p, p.spec.nodeName == recorded.silent).ready() > 0"
-      solution: |
-        answer restarts=no
-        flotilla resume worker1
       claims:
         - says: The pods continued without a restart
           run: |

@@ -40,7 +40,6 @@ spec:
     - name: predict
       predict:
         - {name: replaced, is: recorded.replaced}
-      solution: answer replaced=no
 
     - name: lose
       record:
@@ -49,7 +48,8 @@ spec:
         - {name: stuck, value: "true", when: has(pods.named('db-0').metadata.deletionTimestamp)}
         - {name: stuckAfter, value: at.stuck - at.lost, compare: 12}
         - {name: replaced, value: "pods.exists(p, p.metadata.uid != recorded.uid)", when: now > at.stuck + 10.0, compare: exact}
-      solution: flotilla kill "$(kubectl get pod db-0 -o jsonpath='{.spec.nodeName}')"
+      blanks:
+        WORKER: kubectl get pod db-0 -o jsonpath='{.spec.nodeName}'
       claims:
         - says: has been `Terminating` since then. There is no second `db-0`
           run: |
@@ -58,7 +58,8 @@ spec:
     - name: why
       ask:
         - {name: who, is: "'kubelet'"}
-      solution: answer who=kubelet
+      answers:
+        who: echo kubelet
       claims:
         - says: flotilla why pod/db-0
           run: flotilla why pod/db-0 | grep -q kubelet
@@ -67,21 +68,9 @@ spec:
       record:
         - {name: place, value: pods.named('db-0').spec.nodeName, when: "pods.named('db-0').metadata.uid != recorded.uid && pods.named('db-0').is('Ready')"}
         - {name: secondUid, value: pods.named('db-0').metadata.uid}
-      solution: |
-        kubectl get pod db-0 -o jsonpath='{.spec.nodeName}' > lost
-        kubectl taint node "$(cat lost)" node.kubernetes.io/out-of-service=lost:NoExecute
 
     - name: again
       record:
         - {name: silent, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.place && n.state != 'running')"}
         - {name: movedAfter, value: now - at.silent, when: "pods.named('db-0').metadata.uid != recorded.secondUid && pods.named('db-0').is('Ready')", compare: 25}
         - {name: fenced, value: "nodeStatuses.exists(n, n.name == recorded.place && n.state != 'running' && n.state != 'paused')"}
-      solution: |
-        lost=$(cat lost)
-        node=$(kubectl get pod db-0 -o jsonpath='{.spec.nodeName}')
-        flotilla start $lost
-        kubectl taint node $lost node.kubernetes.io/out-of-service-
-        flotilla pause $node
-        kubectl wait --for=condition=Ready=Unknown node/$node --timeout=120s
-        flotilla kill $node
-        kubectl taint node $node node.kubernetes.io/out-of-service=fenced:NoExecute

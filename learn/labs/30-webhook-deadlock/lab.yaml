@@ -36,8 +36,8 @@ spec:
         - {name: refused, value: "replicasets.filter(r, r.is('ReplicaFailure'))[0].metadata.name"}
       ask:
         - {name: webhook, is: "my.guard + '.lab.example'"}
-      solution: |
-        answer webhook="$(kubectl get validatingwebhookconfiguration lab-guard -o jsonpath='{.webhooks[0].name}')"
+      answers:
+        webhook: kubectl get validatingwebhookconfiguration lab-guard -o jsonpath='{.webhooks[0].name}'
       claims:
         - says: failed calling webhook
           run: kubectl get events | grep -q "failed calling webhook \"$guard.lab.example\""
@@ -50,9 +50,6 @@ spec:
       record:
         - {name: newSet, value: replicasets.size(), when: replicasets.size() > 1}
         - {name: helped, value: pods.size() > 0, when: now > at.newSet + 1.5}
-      solution: |
-        answer helps=no
-        kubectl rollout restart deployment/$guard
       claims:
         - says: The deadlock remains
           run: |
@@ -62,6 +59,3 @@ spec:
       record:
         - {name: open, value: "true", when: "'unguarded' in namespaces.named('lab-webhook-deadlock').metadata.labels"}
         - {name: ready, value: pods.ready(), when: pods.ready() > 0}
-      solution: |
-        kubectl label namespace $namespace unguarded=for-now
-        kubectl rollout restart deployment/$guard

@@ -38,9 +38,6 @@ spec:
       record:
         - {name: asked, value: "true", when: has(namespaces.named('lab-old-project').metadata.deletionTimestamp)}
         - {name: gone, value: "!namespaces.exists(n, n.metadata.name == 'lab-old-project')", when: now > at.asked + 1.5}
-      solution: |
-        answer gone=no
-        kubectl delete namespace lab-old-project --wait=false
       claims:
         - says: It is still there, and `Terminating`
           run: |
@@ -49,12 +46,11 @@ spec:
     - name: why
       ask:
         - {name: group, is: "[my.group + '.lab.example', my.group + '.lab.example/v1', 'v1.' + my.group + '.lab.example']"}
-      solution: |
-        answer group="$(kubectl get apiservices --no-headers | sed -n 's/^v1\.\([a-z.]*\) .*False.*/\1/p' | grep lab)"
+      answers:
+        group: kubectl get apiservices --no-headers | sed -n 's/^v1\.\([a-z.]*\) .*False.*/\1/p' | grep lab
       claims:
         - says: Which API group is unavailable?
           run: flotilla why namespace/lab-old-project | grep -q $group.lab.example
 
     - name: repair
       done: "!namespaces.exists(n, n.metadata.name == 'lab-old-project')"
-      solution: kubectl delete apiservice v1.$group.lab.example

@@ -42,25 +42,22 @@ spec:
     sleep 4
   steps:
     - name: plain
+      # With equal intervals, all customers would pause at once, and a pod could exit unnoticed.
       probes: &customers
         - {name: a, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: b, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: c, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: d, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: e, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: f, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: g, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: h, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: b, everyMs: 29, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: c, everyMs: 31, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: d, everyMs: 37, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: e, everyMs: 41, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: f, everyMs: 43, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: g, everyMs: 47, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: h, everyMs: 53, http: {service: "$app", path: /cgi-bin/order}}
       predict:
         - {name: failsPlain, is: recorded.lostPlain > 0}
       record:
         - {name: oldPlain, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
         - {name: donePlain, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldPlain))"}
         - {name: lostPlain, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.donePlain + 4.0}
-      solution: |
-        answer failsPlain=yes
-        sleep 1
-        kubectl rollout restart deployment/$app
       claims:
         - says: the new pods got requests before they listened
           run: |
@@ -74,11 +71,6 @@ spec:
         - {name: oldProbed, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
         - {name: doneProbed, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldProbed) && has(p.spec.containers[0].readinessProbe))"}
         - {name: lostProbed, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.doneProbed + 4.0}
-      solution: |
-        answer failsProbed=yes
-        sleep 1
-        kubectl patch deployment $app -p '{"spec":{"template":{"spec":{"containers":[{"name":"web",
-          "readinessProbe":{"httpGet":{"path":"/","port":80},"periodSeconds":1}}]}}}}'
       claims:
         - says: The process exited with requests in flight
           run: |
@@ -92,11 +84,6 @@ spec:
         - {name: oldHooked, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
         - {name: doneHooked, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldHooked) && has(p.spec.containers[0].lifecycle.preStop))"}
         - {name: lostHooked, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.doneHooked + 4.0}
-      solution: |
-        answer failsHooked=yes
-        sleep 1
-        kubectl patch deployment $app -p '{"spec":{"template":{"spec":{"containers":[{"name":"web",
-          "lifecycle":{"preStop":{"sleep":{"seconds":5}}}}]}}}}'
       claims:
         - says: came from the old template, which had no hook
           run: |
@@ -110,10 +97,6 @@ spec:
         - {name: oldClean, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
         - {name: doneClean, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldClean))"}
         - {name: lostClean, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.doneClean + 4.0}
-      solution: |
-        answer failsClean=no
-        sleep 1
-        kubectl rollout restart deployment/$app
       claims:
         - says: Each old pod kept serving until no node sent it new connections
           run: |

@@ -16,21 +16,6 @@ spec:
         - {name: left, is: recorded.left}
       record:
         - {name: left, value: pods.size(), when: "jobs.named('resize').is('Complete')"}
-      solution: |
-        answer left=$parts
-        kubectl apply -f - <<EOF
-        apiVersion: batch/v1
-        kind: Job
-        metadata: {name: resize}
-        spec:
-          completions: $parts
-          parallelism: 2
-          template:
-            spec:
-              restartPolicy: Never
-              containers:
-              - {name: main, image: "lab/web:v1", command: [sh, -c, "sleep 2; echo done"]}
-        EOF
       claims:
         - says: are still there, as `Completed`
           run: |
@@ -44,20 +29,6 @@ spec:
         - {name: attempts, is: recorded.attempts}
       record:
         - {name: attempts, value: "jobs.named('migrate').status.failed", when: "jobs.named('migrate').is('Failed')"}
-      solution: |
-        answer attempts=2
-        kubectl apply -f - <<EOF
-        apiVersion: batch/v1
-        kind: Job
-        metadata: {name: migrate}
-        spec:
-          backoffLimit: 1
-          template:
-            spec:
-              restartPolicy: Never
-              containers:
-              - {name: main, image: "lab/web:v1", command: [sh, -c, "echo no database; exit 1"]}
-        EOF
       claims:
         - says: "`backoffLimit` counts the **retries**"
           run: |
@@ -70,9 +41,8 @@ spec:
         - {name: job, value: "jobs.filter(j, j.metadata.name.startsWith('report-') && j.is('Complete'))[0].metadata.name"}
       ask:
         - {name: owner, is: "'Job'"}
-      solution: |
-        answer owner=Job
-        kubectl create cronjob report --image=lab/web:v1 --schedule="* * * * *" -- date
+      answers:
+        owner: echo Job
       claims:
         - says: Look for `Controlled By`
           run: |
@@ -83,9 +53,6 @@ spec:
 
     - name: suspend
       done: "cronjobs.named('report').spec.suspend && jobs.named('by-hand').is('Complete')"
-      solution: |
-        kubectl patch cronjob report -p '{"spec":{"suspend":true}}'
-        kubectl create job by-hand --from=cronjob/report
       claims:
         - says: has a SUSPEND column
           run: kubectl get cronjobs | grep -q SUSPEND

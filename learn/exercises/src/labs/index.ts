@@ -2,6 +2,7 @@ export { advance, type Missing, missingIn } from "./advance.ts";
 export { isCorrect } from "./answers.ts";
 export { buildLabRow, nextLab, TOPICS } from "./catalog.ts";
 export type { Classroom, ClassroomUpdate, LabCommand, LabRow } from "./classroom.ts";
+export { listCommands } from "./commands.ts";
 export { Expression, type Observation, type ProbeResult } from "./expression.ts";
 export { getCorrectAnswer, gradePredictions, type Verdict, verdictsOfStep } from "./grading.ts";
 export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } from "./guide.ts";

@@ -125,6 +125,8 @@ It took {{gap}} s.`,
   const view = () => buildLabView(LAB, guide, replay(LAB, journal), "en");
   assert.deepEqual(view(), {
     name: "heal",
+    namespace: "lab-heal",
+    shows: "nodes",
     title: "Heal",
     intro:
       "Kill one of 2 pods.\n\nFailover shortcuts: none. Elections and timeouts take as long as in a kubeadm cluster.",

@@ -30,6 +30,7 @@ export function readLab(source: string, file: string): Lab {
   const steps = spec.steps.map((step, i): Step => {
     const path = `spec.steps[${i}]`;
     const { record, predict, done, ...rest } = step;
+    validateAnswers(step, path, errors);
     return {
       ...rest,
       record: record.map(({ value, when, ...fact }, at) => ({
@@ -48,6 +49,25 @@ export function readLab(source: string, file: string): Lab {
   validateUniqueNames(spec.steps, errors);
   if (!errors.empty) throw new ConfigFileError(file, errors);
   return { name: metadata.name, spec: { ...spec, steps } };
+}
+
+/** Checks that a step is tested either by its text, with an answer to each question, or by a script. */
+function validateAnswers(step: StepSpec, path: string, errors: FieldErrors): void {
+  if (step.solution !== undefined) {
+    for (const field of ["answers", "blanks", "mayFail"] as const) {
+      if (Object.keys(step[field]).length === 0) continue;
+      errors.forbidden(`${path}.${field}`, "may not be specified together with `solution`");
+    }
+    return;
+  }
+
+  const questions = step.ask.map(({ name }) => name);
+  for (const name of questions.filter((each) => !(each in step.answers))) {
+    errors.required(`${path}.answers[${name}]`);
+  }
+  for (const name of Object.keys(step.answers).filter((each) => !questions.includes(each))) {
+    errors.invalid(`${path}.answers`, name, "must be a question in `ask`");
+  }
 }
 
 /** Checks that names are unique among steps, among questions and among recorded facts. */

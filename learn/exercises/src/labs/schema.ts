@@ -78,9 +78,27 @@ const step = z.strictObject({
       "A shell script that runs repeatedly. Expressions read its latest output as `output`.",
     ),
   done: text.optional().describe("An expression that must be true in the end."),
-  solution: text.describe(
-    "A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a question.",
-  ),
+  answers: z
+    .record(z.string(), text)
+    .default({})
+    .describe(
+      "For each question in `ask`, a shell script that prints the answer. `lab test` runs it after the commands in the step's text.",
+    ),
+  blanks: z
+    .record(z.string().regex(/^[A-Z]+$/), text)
+    .default({})
+    .describe(
+      "For each word that the learner must replace in those commands, such as `NAME`, a shell script that prints its replacement.",
+    ),
+  mayFail: z
+    .array(text)
+    .default([])
+    .describe("Parts of those commands that are meant to fail or hang. All others must succeed."),
+  solution: text
+    .optional()
+    .describe(
+      "A shell script that `lab test` runs instead of the commands in the step's text. In it, `answer NAME=VALUE` answers a question.",
+    ),
   claims: z
     .array(claim)
     .default([])

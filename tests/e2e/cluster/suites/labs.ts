@@ -37,7 +37,7 @@ export function labsSuite(cluster: TestCluster): void {
       const source = readFileSync(file, "utf8");
       // It needs no pods for that, which would take longer than the rest of this test.
       const changes: [RegExp, string][] = [
-        [/solution: kubectl label .*/, 'solution: "true"'],
+        [/blanks:\n.*/, 'solution: "true"'],
         [/^ {2}images: .*\n/m, ""],
         [/^ {2}setUp: \|\n( {4}.*\n)+/m, ""],
       ];

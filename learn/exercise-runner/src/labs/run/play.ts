@@ -17,6 +17,7 @@ import { setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
+import { TextPlayer } from "./text-player.ts";
 
 /** How long a step must stay incomplete before its solution runs. */
 const IDLE_MS = 400;
@@ -36,9 +37,10 @@ export interface SolutionOptions {
 }
 
 /**
- * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each
- * step must be incomplete before its solution and complete after it, its claims must be true, and
- * the texts must not reference unknown values.
+ * Solves a lab step by step, with the commands in its English text or with the steps' own scripts.
+ * Resolves to a description of the failure, or undefined. Each step must be incomplete before its
+ * solution and complete after it, its claims must be true, and the texts must not reference unknown
+ * values.
  */
 export async function runSolution(
   labEnv: LabEnvironment,
@@ -48,7 +50,7 @@ export async function runSolution(
   const problems: string[] = [];
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
-    const stepProblem = await runSteps(labEnv, found.lab, journal, limitMs, signal);
+    const stepProblem = await runSteps(labEnv, found, journal, limitMs, signal);
     const run = replay(found.lab, journal.read());
     const problem = stepProblem ?? findTextErrors(labEnv, found, run) ?? review?.(run);
     if (problem) problems.push(problem);
@@ -68,7 +70,7 @@ export async function runSolution(
 
 async function runSteps(
   labEnv: LabEnvironment,
-  lab: Lab,
+  { dir, lab }: FoundLab,
   journal: Journal,
   limitMs: number,
   signal: AbortSignal,
@@ -76,36 +78,48 @@ async function runSteps(
   const { clock } = labEnv.deps;
   const tracker = new ProgressTracker(labEnv, lab, journal);
   const scripts = labEnv.scripts(getNamespace(lab.name), tracker.run.values);
+  const { sections } = labEnv.load(dir, "en").guide;
+  const player = new TextPlayer(labEnv, lab, journal, tracker, signal);
   // A false claim doesn't keep the next steps from working, so all of them are reported.
   const falseClaims: string[] = [];
 
+  const runScript = async (name: string, solution: string) => {
+    const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
+    if (code !== 0) {
+      const printed = (errors || output).trim();
+      throw new Error(`the solution of step "${name}" exited with code ${code}: ${printed}`);
+    }
+    journal.append(
+      answersIn(output).map(([question, value]) => ({
+        atMs: clock.now(),
+        type: "answered",
+        question,
+        value,
+      })),
+    );
+  };
+
   try {
-    for (const [i, { name, solution, record, claims }] of lab.spec.steps.entries()) {
+    for (const [i, step] of lab.spec.steps.entries()) {
+      const { name, solution, record, claims } = step;
       const isDone = (run: Run) => run.step > i;
       const stepFinished = new AbortController();
       const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
-      await waitForFirstPoll(tracker, clock, signal);
-      await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
-      if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
+      try {
+        await waitForFirstPoll(tracker, clock, signal);
+        await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
+        if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
 
-      const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
-      journal.append(
-        answersIn(output).map(([question, value]) => ({
-          atMs: clock.now(),
-          type: "answered",
-          question,
-          value,
-        })),
-      );
-
-      // The step's measurements may still be running when the script exits.
-      if (code === 0) await Promise.race([watching, sleep(clock, limitMs, signal)]);
-      stepFinished.abort();
-      await watching;
-
-      if (code !== 0) {
-        return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
+        await (solution === undefined
+          ? player.play(step, sections[i]!)
+          : runScript(name, solution));
+        // The step's measurements may still be running after its last command.
+        await Promise.race([watching, sleep(clock, limitMs, signal)]);
+      } finally {
+        stepFinished.abort();
+        await watching;
       }
+
       if (!isDone(tracker.run)) {
         const unrecorded = record
           .map((one) => one.name)

@@ -1,0 +1,143 @@
+import { sleep, waitFor } from "@flotilla/base";
+import {
+  fill,
+  getNamespace,
+  type Lab,
+  listCommands,
+  type Section,
+  type Step,
+} from "@flotilla/exercises/labs";
+import type { LabEnvironment } from "../lab/environment.ts";
+import { mustRun, type ScriptResult, type Scripts } from "../lab/scripts.ts";
+import type { Journal } from "../record/journal.ts";
+import type { ProgressTracker } from "./progress-tracker.ts";
+
+/** How long a learner reads the text before each block of commands. */
+const READING_MS = 2000;
+/** How long a learner keeps repeating a command that fails, for example until a pod has started. */
+const PATIENCE_MS = 20_000;
+const REPEAT_INTERVAL_MS = 1000;
+/** When a learner presses Ctrl-C in a command that watches or hangs. */
+const INTERRUPT_SECONDS = 5;
+/** The exit codes of an interrupted command, with the `timeout` of coreutils and of BusyBox. */
+const INTERRUPTED = [124, 143];
+
+const WATCHES = /^kubectl\b.* (--watch|-w|watch|logs .*(-f|--follow))( |$)/;
+const ASSIGNMENT = /^(\w+)=/;
+
+/**
+ * Plays a lab from its text, as a learner with one terminal does: it makes a step's predictions,
+ * types its commands block by block, and answers its questions.
+ */
+export class TextPlayer {
+  private readonly labEnv: LabEnvironment;
+  private readonly lab: Lab;
+  private readonly journal: Journal;
+  private readonly tracker: ProgressTracker;
+  private readonly signal: AbortSignal;
+  /** The terminal's variables. Each command runs in a shell of its own, which would forget them. */
+  private readonly variables: Record<string, string> = {};
+
+  constructor(
+    labEnv: LabEnvironment,
+    lab: Lab,
+    journal: Journal,
+    tracker: ProgressTracker,
+    signal: AbortSignal,
+  ) {
+    this.labEnv = labEnv;
+    this.lab = lab;
+    this.journal = journal;
+    this.tracker = tracker;
+    this.signal = signal;
+  }
+
+  /**
+   * Plays the current step.
+   * @throws Error if a command fails, or if the step is done before the learner has reached its
+   *   last block
+   */
+  async play(step: Step, section: Section): Promise<void> {
+    const { clock } = this.labEnv.deps;
+    const index = this.tracker.run.step;
+    const predict = () => {
+      for (const { name } of step.predict) this.answer(name, "no idea");
+    };
+    // In a step that changes nothing, the commands show what the learner bases a prediction on.
+    const onlyLooks = step.done === undefined && step.record.every(({ when }) => !when);
+    if (!onlyLooks) predict();
+
+    for (const commands of listCommands(section.text)) {
+      await sleep(clock, READING_MS, this.signal);
+      if (this.tracker.run.step > index) {
+        throw new Error(
+          `step "${step.name}" was done before the learner had typed: ${commands[0]}`,
+        );
+      }
+      for (const command of commands) await this.type(step, await this.fillIn(step, command));
+    }
+
+    if (onlyLooks) predict();
+    for (const [question, script] of Object.entries(step.answers)) {
+      this.answer(question, await this.findOut(step, question, script));
+    }
+  }
+
+  /** Replaces a command's placeholders with the run's values, and its blanks with the learner's. */
+  private async fillIn(step: Step, command: string): Promise<string> {
+    let filled = fill(command, this.tracker.run, "en");
+    for (const [blank, script] of Object.entries(step.blanks)) {
+      if (!filled.includes(blank)) continue;
+      const value = await this.findOut(step, blank, script);
+      filled = filled.replaceAll(blank, () => value);
+    }
+    return filled;
+  }
+
+  private async type(step: Step, command: string): Promise<void> {
+    const mayFail = step.mayFail.some((part) => command.includes(part));
+    const isInterrupted = WATCHES.test(command) || (mayFail && command.startsWith("kubectl "));
+    const variable = ASSIGNMENT.exec(command)?.[1];
+    const script = [
+      isInterrupted ? `timeout ${INTERRUPT_SECONDS} ${command}` : command,
+      ...(variable ? [`printf %s "$${variable}"`] : []),
+    ].join("\n");
+    const isAcceptable = ({ code }: ScriptResult) =>
+      code === 0 || mayFail || (isInterrupted && INTERRUPTED.includes(code));
+
+    const { signal } = this;
+    const terminal = this.open(this.variables);
+    let result = await terminal.run(script, signal);
+    if (!isAcceptable(result)) {
+      const polling = { timeoutMs: PATIENCE_MS, intervalMs: REPEAT_INTERVAL_MS, signal };
+      await waitFor(this.labEnv.deps.clock, polling, async () => {
+        result = await terminal.run(script, signal);
+        return isAcceptable(result);
+      });
+    }
+
+    if (!isAcceptable(result)) {
+      const printed = (result.errors || result.output).trim();
+      throw new Error(
+        `in step "${step.name}", this exited with code ${result.code}: ${command}\n${printed}`,
+      );
+    }
+    if (variable) this.variables[variable] = result.output;
+  }
+
+  /** Runs one of the author's scripts that print what a learner reads off the screen. */
+  private async findOut(step: Step, name: string, script: string): Promise<string> {
+    const { values, recorded } = this.tracker.run;
+    const what = `the script for "${name}" in step "${step.name}"`;
+    return (await mustRun(what, script, this.open({ ...values, ...recorded }))).trim();
+  }
+
+  private open(variables: Readonly<Record<string, unknown>>): Scripts {
+    return this.labEnv.scripts(getNamespace(this.lab.name), variables);
+  }
+
+  private answer(question: string, value: string): void {
+    const atMs = this.labEnv.deps.clock.now();
+    this.journal.append([{ atMs, type: "answered", question, value }]);
+  }
+}
