@@ -20,13 +20,9 @@ spec:
     en: |
       The shop runs in the namespace `{{namespace}}`. `{{web}}` calls `{{api}}` (the checkout, with two replicas), which reads the orders from `{{db}}`. To load the page: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
-      To test a connection from a pod, use `timeout 3 wget -qO- URL`: the image's wget may crash with `-T`.
-
       Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Its components must find each other by Service name, and the scheduler must place them on workers, without tolerations.
     es: |
       La tienda se ejecuta en el namespace `{{namespace}}`. `{{web}}` llama a `{{api}}` (el proceso de compra, con dos réplicas), que lee los pedidos de `{{db}}`. Para cargar la página: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
-
-      Para probar una conexión desde un pod, usa `timeout 3 wget -qO- URL`: el wget de la imagen puede fallar con `-T`.
 
       Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Sus componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers, sin tolerations.
   # `kubectl apply` would record the healthy state in annotations, from which every drill could be undone blindly.

@@ -1,8 +1,34 @@
-import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
-import { run } from "@flotilla/process/command.ts";
+import { capture, run } from "@flotilla/process/command.ts";
 import { LabError } from "../errors.ts";
+
+/**
+ * A wget that enforces its timeout with `timeout`. Debian builds BusyBox without
+ * FEATURE_WGET_TIMEOUT, and its wget then crashes on `-T`, which most tutorials use.
+ */
+const WGET_WITH_TIMEOUT = `#!/bin/sh
+seconds=
+for argument; do
+  shift
+  if [ "$seconds" = next ]; then seconds=$argument; continue; fi
+  case $argument in
+    -T | --timeout) seconds=next ;;
+    -qT) seconds=next; set -- "$@" -q ;;
+    -T* | --timeout=*) seconds=\${argument#-T}; seconds=\${seconds#*=} ;;
+    *) set -- "$@" "$argument" ;;
+  esac
+done
+[ -n "$seconds" ] || exec busybox wget "$@"
+
+exec 3>&2 2>/dev/null
+(timeout "$seconds" busybox wget "$@" 2>&3)
+code=$?
+[ $code = 143 ] || exit $code
+echo "wget: download timed out" >&3
+exit 1
+`;
 
 /**
  * Writes an image rootfs with busybox's shell and tools.
@@ -30,5 +56,11 @@ export async function writeRootfs(
   const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {
     if (applet !== "busybox") symlinkSync("busybox", join(root, "bin", applet));
+  }
+
+  const { stdout: help, stderr: usage } = await capture([busybox, "wget", "--help"]);
+  if (stdout.includes("\nwget\n") && !`${help}${usage}`.includes("-T SEC")) {
+    rmSync(join(root, "bin/wget"));
+    writeFileSync(join(root, "bin/wget"), WGET_WITH_TIMEOUT, { mode: 0o755 });
   }
 }
