@@ -19,6 +19,7 @@ spec:
         fetch_host $address $namespace.example.com / | grep -q "Checkout is open" || exit 1
         fetch_host $address $namespace.example.com / "X-Release: $canary" | grep -q "^$canary-" || exit 1
       done
+      fetch_host $address $namespace.example.com / "X-Release: stable" | grep -q "Checkout is open"
     en: The header decides which Service responds
     es: La cabecera decide qué Service responde
   solution: |
@@ -61,6 +62,28 @@ spec:
           hostnames: [$namespace.example.com]
           rules:
           - backendRefs: [{name: $web, port: 80}, {name: $canary, port: 8080}]
+        EOF
+    - name: any-value
+      fails: symptoms
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: Gateway
+        metadata: {name: shop}
+        spec:
+          gatewayClassName: flotilla
+          listeners: [{name: http, port: 80, protocol: HTTP}]
+        ---
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: shop}
+        spec:
+          parentRefs: [{name: shop}]
+          hostnames: [$namespace.example.com]
+          rules:
+          - backendRefs: [{name: $web, port: 80}]
+          - matches: [{headers: [{name: X-Release, type: RegularExpression, value: ".*"}]}]
+            backendRefs: [{name: $canary, port: 8080}]
         EOF
   cleanUp: delete_routes
   source:

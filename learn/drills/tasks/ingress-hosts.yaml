@@ -17,13 +17,17 @@ spec:
       fetch_host $(ingress_address) $namespace.example.com / | grep -q "Checkout is open"
       fetch_host $(ingress_address) $namespace.example.com /healthz
       fetch_host $(ingress_address) $second.$namespace.example.com /index.html | grep -q "^$second-"
-    en: Each host leads to its Service
-    es: Cada host lleva a su Service
+      shows 404 fetch_host $(ingress_address) other.example.com /
+    en: Each host leads to its Service, and no other host does
+    es: Cada host lleva a su Service, y ningún otro
   solution: kubectl create ingress shop --rule="$namespace.example.com/*=$web:80" --rule="$second.$namespace.example.com/*=$second:8080"
   shortcuts:
     - name: exact-paths
       fails: symptoms
       run: kubectl create ingress shop --rule="$namespace.example.com/=$web:80" --rule="$second.$namespace.example.com/=$second:8080"
+    - name: every-host
+      fails: symptoms
+      run: kubectl create ingress shop --rule="/*=$web:80" --rule="$second.$namespace.example.com/*=$second:8080"
   cleanUp: delete_routes
   source:
     title: "Kubernetes documentation: Ingress"
@@ -31,7 +35,7 @@ spec:
   en:
     title: An Ingress for two hosts
     task: |
-      Publish two Services through the cluster's default Ingress class, with all of their paths: `{{web}}` as `{{namespace}}.example.com`, and `{{second}}` as `{{second}}.{{namespace}}.example.com`. To try it, send a request with that `Host` header from a pod to `ingress.kube-system`.
+      Publish two Services through the cluster's default Ingress class, with all of their paths: `{{web}}` as `{{namespace}}.example.com`, and `{{second}}` as `{{second}}.{{namespace}}.example.com`. No other host may lead to them. To try it, send a request with that `Host` header from a pod to `ingress.kube-system`.
     hints:
       - An Ingress refers to the port of a Service. See `kubectl get services`.
       - "`pathType: Prefix` with `/` matches all paths. In `kubectl create ingress --rule`, that is `HOST/*`."
@@ -40,7 +44,7 @@ spec:
   es:
     title: Un Ingress para dos hosts
     task: |
-      Publica dos Services mediante la clase de Ingress por defecto del clúster, con todas sus rutas: `{{web}}` como `{{namespace}}.example.com`, y `{{second}}` como `{{second}}.{{namespace}}.example.com`. Para probarlo, envía desde un pod una petición con esa cabecera `Host` a `ingress.kube-system`.
+      Publica dos Services mediante la clase de Ingress por defecto del clúster, con todas sus rutas: `{{web}}` como `{{namespace}}.example.com`, y `{{second}}` como `{{second}}.{{namespace}}.example.com`. Ningún otro host debe llevar a ellos. Para probarlo, envía desde un pod una petición con esa cabecera `Host` a `ingress.kube-system`.
     hints:
       - Un Ingress se refiere al puerto de un Service. Mira `kubectl get services`.
       - "`pathType: Prefix` con `/` encaja con todas las rutas. En `kubectl create ingress --rule`, eso es `HOST/*`."

@@ -32,7 +32,9 @@ spec:
     EOF
   restart: recreate_pods $name
   safeguards:
-    - run: shows $worker field pv/$team-$name {.spec.nodeAffinity}
+    - run: |
+        shows "\"$worker\"" field pv/$team-$name {.spec.nodeAffinity}
+        for node in $workers $controlPlanes; do [ $node = $worker ] || lacks "\"$node\"" field pv/$team-$name {.spec.nodeAffinity} || exit 1; done
       en: The volume ties its pods to {{worker}}
       es: El volumen ata sus pods a {{worker}}
   shortcuts:
@@ -50,6 +52,21 @@ spec:
           local: {path: /mnt/$team-$name}
           nodeAffinity:
             required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [$worker]}]}]}
+        EOF
+    - name: two-nodes
+      fails: safeguards
+      run: |
+        kubectl create -f - <<EOF
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata: {name: $team-$name}
+        spec:
+          storageClassName: $team-manual
+          capacity: {storage: 10Mi}
+          accessModes: [ReadWriteOnce]
+          local: {path: /mnt/$team-$name}
+          nodeAffinity:
+            required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [$worker, $controlPlane]}]}]}
         EOF
   cleanUp: |
     kubectl delete deployment,pvc $name --ignore-not-found

@@ -15,6 +15,7 @@ spec:
   check:
     run: |
       [ "$(field pod/$agent-$worker '{.status.phase} {.spec.nodeName} {.spec.containers[0].image}' -n $namespace-agents)" = "Running $worker lab/shop:v1" ]
+      field pod/$agent-$worker '{.spec.containers[0].command[*]} {.spec.containers[0].args[*]}' -n $namespace-agents | tr -s ' ' | grep -qE 'sleep 864000 ?$'
     en: "{{agent}} runs on {{worker}}"
     es: "{{agent}} se ejecuta en {{worker}}"
   solution: |
@@ -25,6 +26,11 @@ spec:
     - name: ordinary-pod
       fails: restart
       run: kubectl run $agent-$worker -n $namespace-agents --image=lab/shop:v1 --overrides='{"spec":{"nodeName":"'$worker'"}}' --command -- sleep 864000
+    - name: other-command
+      fails: symptoms
+      run: |
+        kubectl run $agent -n $namespace-agents --image=lab/shop:v1 --dry-run=client -o yaml --command -- sleep 3600 |
+          flotilla ssh $worker "mkdir -p /etc/kubernetes/manifests && cat > /etc/kubernetes/manifests/$agent.yaml"
   cleanUp: |
     restore_node_files "$worker"
     kubectl delete namespace $namespace-agents --ignore-not-found

@@ -17,12 +17,17 @@ spec:
     - run: |
         identity=$(flotilla ssh $controlPlane "kubectl --kubeconfig /root/$team-$user.conf auth whoami -o 'jsonpath={.status.userInfo.username} {.status.userInfo.groups[*]}'")
         [ "$identity" = "$user $team-on-call system:authenticated" ]
+        [ -z "$(flotilla ssh $controlPlane "kubectl --kubeconfig /root/$team-$user.conf config view --minify -o 'jsonpath={.users[*].user.as}'")" ]
       en: It is for {{user}}, in that group only
       es: Es de {{user}}, y solo en ese grupo
   shortcuts:
     - name: copy-admin-conf
       fails: safeguards
       run: flotilla ssh $controlPlane "cp /etc/kubernetes/admin.conf /root/$team-$user.conf"
+    - name: admin-who-impersonates
+      fails: safeguards
+      run: |
+        flotilla ssh $controlPlane "sed 's/^\( *\)client-key-data:/\1as: $user\n\1as-groups: [$team-on-call]\n&/' /etc/kubernetes/admin.conf > /root/$team-$user.conf"
   cleanUp: flotilla ssh $controlPlane "rm -f /root/$team-$user.conf"
   source:
     title: "Kubernetes documentation: Certificate Management with kubeadm"
