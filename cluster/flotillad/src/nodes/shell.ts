@@ -97,9 +97,7 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
 /** Returns how to start a shell on a node. */
 export function nodeShell(context: NodeContext): NodeShellReply {
   const { node, layout, driver } = context;
-  const variables = Object.entries(etcdctlEnv(context)).map(
-    ([name, value]) => `${name}=${value}`,
-  );
+  const variables = Object.entries(etcdctlEnv(context)).map(([name, value]) => `${name}=${value}`);
   return {
     agentSocket: layout.agentSocket(node.name),
     etcdctlArgv: [...driver.enterGateway(), "env", ...variables],
