@@ -44,7 +44,7 @@ export function documents(): Set<string> {
 }
 
 /**
- * Returns a document's path in the site: docs/guides/dns.md becomes guides/dns.md, and files
+ * Returns a document's path in the site: docs/guides/labs.md becomes guides/labs.md, and files
  * outside docs/ go below repository/.
  */
 export function getPagePath(document: string): string {

@@ -1,5 +1,5 @@
 // A plugin for Flotilla's scheduler that keeps pods off overheated nodes. See
-// docs/guides/scheduler.md for how to run it.
+// docs/guides/configuration.md for how to run it.
 import type { Plugin } from "@flotilla/scheduler";
 
 const LABEL = "example.com/celsius";

@@ -1,5 +1,5 @@
 # A second scheduler beside the cluster's own: fills nodes up, and prefers cool ones.
-# docs/guides/scheduler.md says how to run it.
+# docs/guides/configuration.md says how to run it.
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:

@@ -69,15 +69,21 @@ test("docs/contents.md links to every page in docs/", () => {
 });
 
 test("a guide whose commands need more than Docker Compose says what to do with only Docker", () => {
-  const isForContributors = /\/(adding-a-fault|development|releasing|test-suites)\.md$/;
+  const isForContributors = /\/(development|releasing|test-suites)\.md$/;
   const needsMore =
     /^(npx |npm (start|install|run build)|sudo \.\/flotilla)|\(npx |^(\.\/)?flotilla up .*--(cloud|federation|hollow-nodes|config)/m;
+  const explanation =
+    /#(following-the-guides-with-only-docker|clusters-that-compose-cant-run)\)|^## Following the guides with only Docker$/m;
 
   const unexplained = [...documents]
     .filter(([path]) => path.startsWith("docs/guides/") && !isForContributors.test(path))
-    .filter(([, text]) => needsMore.test(text) && !text.includes("](only-docker.md"))
+    .filter(([, text]) => needsMore.test(text) && !explanation.test(text))
     .map(([path]) => path);
-  assert.deepEqual(unexplained, [], "link to docs/guides/only-docker.md");
+  assert.deepEqual(
+    unexplained,
+    [],
+    "link to docs/guides/docker.md#following-the-guides-with-only-docker",
+  );
 });
 
 test("full, abbreviated and wildcard paths are resolved, and missing ones are reported", () => {

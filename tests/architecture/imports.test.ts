@@ -18,7 +18,7 @@ const TOP_LEVEL_ORDER = [
   "tests",
 ];
 
-/** For each workspace, the workspaces that it may import. docs/design/packages.md explains why. */
+/** For each workspace, the workspaces that it may import. docs/design/packages.md has the rules. */
 const ALLOWED_IMPORTS: Record<string, string[]> = {
   "packages/base": [],
   "packages/raft": ["base"],

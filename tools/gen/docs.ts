@@ -83,14 +83,21 @@ export function referencePages(): Map<string, string> {
     schemaSections("Lab", toOpenApiSchema(LAB_SCHEMA)),
   );
 
+  const drillHeadings = new Map<string, string>();
   const drill = page(
     "Drill files",
     "learn/exercises/src/drills/schemas.ts",
     `[Write a cause](../guides/drills.md#write-a-cause) explains how to use these formats. ${FORMATS}`,
-    schemaSections("Cause", toOpenApiSchema(CAUSE)),
-    schemaSections("Task", toOpenApiSchema(TASK), [], "Task."),
-    schemaSections("Symptom", toOpenApiSchema(SYMPTOM), [], "Symptom."),
-    schemaSections("DrillApplication", toOpenApiSchema(APPLICATION), [], "DrillApplication."),
+    schemaSections("Cause", toOpenApiSchema(CAUSE), [], "", drillHeadings),
+    schemaSections("Task", toOpenApiSchema(TASK), [], "Task.", drillHeadings),
+    schemaSections("Symptom", toOpenApiSchema(SYMPTOM), [], "Symptom.", drillHeadings),
+    schemaSections(
+      "DrillApplication",
+      toOpenApiSchema(APPLICATION),
+      [],
+      "DrillApplication.",
+      drillHeadings,
+    ),
   );
 
   return new Map([

@@ -151,7 +151,7 @@ async function createOrUpdate(
   const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
   if (composeCluster && name !== composeCluster && !clusterExists(target)) {
     throw new UsageError(
-      `a Compose project has one cluster, because it only publishes the ports of that one. For another ordinary cluster, start a second project (docs/guides/docker.md#several-clusters). For a lab or a cluster file, use a container without Compose (docs/guides/only-docker.md#clusters-that-compose-cant-run)`,
+      `a Compose project has one cluster, because it only publishes the ports of that one. For another ordinary cluster, start a second project (docs/guides/docker.md#several-clusters). For a lab or a cluster file, use a container without Compose (docs/guides/docker.md#clusters-that-compose-cant-run)`,
     );
   }
 

@@ -66,7 +66,7 @@ export function formatFileHint(
 }
 
 const SECOND_PROJECT = "another Compose project (docs/guides/docker.md#several-clusters)";
-const WITHOUT_COMPOSE = "docker run (docs/guides/only-docker.md#clusters-that-compose-cant-run)";
+const WITHOUT_COMPOSE = "docker run (docs/guides/docker.md#clusters-that-compose-cant-run)";
 
 /**
  * Replaces advice that can't be followed in a Compose project, which has exactly one cluster. Other

@@ -29,7 +29,7 @@ export const WORKLOAD_IMAGE = `flotilla/workload:${VERSION_TAG}`;
  *
  * The API server's limit is higher, because V8 then lets its heap grow further between garbage
  * collections. Under load, that saves about a fifth of its CPU time (see
- * docs/results/api-performance.md).
+ * docs/results/performance.md).
  */
 const HEAP_MB: Record<string, number> = {
   cloud: 128,

@@ -4,8 +4,8 @@ import { basename, dirname, join } from "node:path";
 const TEMPORARY_DIRECTORY = ".temporary";
 
 /**
- * Paths of everything that belongs to one cluster; docs/design/interfaces.md explains them under
- * "Files".
+ * Paths of everything that belongs to one cluster; docs/design/interfaces.md lists the main
+ * ones under "Files".
  */
 export interface Layout {
   state: string;

@@ -219,7 +219,7 @@ const fileOptions = z.strictObject({
     })
     .optional()
     .describe(
-      "Turns on [tracing](../guides/tracing.md) in the control plane and the kubelets. `{}` uses the defaults.",
+      "Turns on [tracing](../guides/monitoring.md#trace-a-deployment) in the control plane and the kubelets. `{}` uses the defaults.",
     )
     .register(RULES, {
       flag: "--tracing [endpoint]",

@@ -1,9 +1,10 @@
 // Formats the commands of the CLI as Markdown, from the same definitions as `--help`.
-import { type Command, Help } from "commander";
+import { Command, Help, type Option } from "commander";
 import { ALL_COMMANDS } from "../../../cli/src/help.ts";
 import { commandTree } from "../../../cli/src/program.ts";
 import { hostCommands } from "../../../cluster/bootstrap/src/host-commands.ts";
 import { addVerbosityOption } from "../../../cluster/bootstrap/src/run-command.ts";
+import { common } from "../../../cluster/portable-commands/src/common.ts";
 import { createLogger, systemClock, systemRandom } from "../../../packages/process/src/index.ts";
 import { code, table } from "./markdown.ts";
 
@@ -24,6 +25,15 @@ const paragraphs = (text: string): string =>
     .join("\n\n");
 const listSubcommands = (command: Command): Command[] =>
   help.visibleCommands(command).filter((each) => each.name() !== "help");
+
+const formatOption = (option: Option): string[] => [
+  code(option.flags),
+  escaped(help.optionDescription(option)),
+];
+/** The rows of the options that most commands share. */
+const COMMON_OPTIONS = common(new Command()).options.map(formatOption);
+const includesRow = (rows: string[][], row: string[]): boolean =>
+  rows.some((each) => each.join() === row.join());
 
 /** Returns the text that a command adds after its generated help, such as examples. */
 function captureNotes(command: Command): string {
@@ -48,13 +58,16 @@ function renderSections(command: Command, level: string): string[] {
     `${level} ${path}\n${paragraphs(description)}`,
     fenced(`${path} ${command.usage()}`),
   ];
+  const optionRows = options.map(formatOption);
+  const hasCommon = COMMON_OPTIONS.every((row) => includesRow(optionRows, row));
   const rows = [
     ...help
       .visibleArguments(command)
       .map((argument) => [code(argument.name()), escaped(help.argumentDescription(argument))]),
-    ...options.map((option) => [code(option.flags), escaped(help.optionDescription(option))]),
+    ...optionRows.filter((row) => !(hasCommon && includesRow(COMMON_OPTIONS, row))),
   ];
   if (rows.length > 0) parts.push(table(["Argument or option", "Description"], rows));
+  if (hasCommon) parts.push("It takes the [common options](#common-options).");
   const notes = captureNotes(command);
   if (notes) parts.push(fenced(notes));
   return [
@@ -120,5 +133,6 @@ export function commandSections(): string {
   const sections = [...groups.values()]
     .flat()
     .flatMap((command) => renderSections(delegated.get(command.name()) ?? command, "##"));
-  return [table(["Task", "Commands"], overview), ...sections].join("\n\n");
+  const commonOptions = `## Common options\n${table(["Option", "Description"], COMMON_OPTIONS)}`;
+  return [table(["Task", "Commands"], overview), commonOptions, ...sections].join("\n\n");
 }

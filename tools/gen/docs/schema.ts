@@ -52,6 +52,8 @@ function describeConstraints(schema: JsonSchema): string[] {
 
 /**
  * @param prefix keeps the headings unique on a page with several kinds
+ * @param headings those of the objects that the page has already, by their fields. An object with
+ *   the same fields as an earlier one links to that one's section.
  * @throws Error if a field has no description
  */
 export function schemaSections(
@@ -59,6 +61,7 @@ export function schemaSections(
   root: JsonSchema,
   namedTypes: NamedType[] = [],
   prefix = "",
+  headings = new Map<string, string>(),
 ): string {
   const named = new Map<string, JsonSchema>();
 
@@ -73,11 +76,14 @@ export function schemaSections(
       let type = describeType(property);
       if (listProperties(item).length > 0) {
         const name = namedTypes.find((each) => each.field === field)?.name;
-        const heading = name ?? (property["items"] ? `${fieldPath}[]` : fieldPath);
-        if (!name) {
+        const fields = JSON.stringify([item["properties"], item["required"]]);
+        const earlier = headings.get(fields);
+        const heading = name ?? earlier ?? (property["items"] ? `${fieldPath}[]` : fieldPath);
+        if (name) {
+          if (!named.has(name)) named.set(name, item);
+        } else if (!earlier) {
+          headings.set(fields, heading);
           nested.push([heading, item]);
-        } else if (!named.has(name)) {
-          named.set(name, item);
         }
         type = type.replace("object", `[${name ?? "object"}](#${toAnchor(heading)})`);
       }

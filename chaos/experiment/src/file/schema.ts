@@ -318,14 +318,14 @@ const specFields = z.strictObject({
     .array(load)
     .optional()
     .describe(
-      "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `etcd`. Without `workloads`, it defaults to 20 writes to the API per second.",
+      "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http`, `container` and `etcd`. Without `workloads`, it defaults to 20 writes to the API per second.",
     ),
   workloads: z
     .array(WORKLOAD)
     .max(10)
     .default([])
     .describe(
-      "Clients in the cluster whose history is [checked for lost writes](../guides/workloads.md) and other anomalies. Each sets exactly one of `command`, `redis`, `postgres`, `etcd`, `nats` and `http`.",
+      "Clients in the cluster whose history is [checked for lost writes](../guides/workloads.md) and other anomalies. Each sets exactly one of `command`, `redis`, `postgres`, `mysql`, `etcd`, `nats`, `rabbitmq` and `http`.",
     ),
   beforeFaults: z
     .array(preparation)
@@ -345,7 +345,7 @@ const specFields = z.strictObject({
     .max(20)
     .default([])
     .describe(
-      "Roles that move between pods, such as a database's primary. Faults can target them, and reports show who held them. Each sets exactly one of `command`, `lease` and `service`.",
+      "Roles that move between pods, such as a database's primary. Faults can target them, and reports show who held them. Each sets exactly one of `command`, `lease`, `service` and `leaderOf`.",
     ),
   faults: embedJsonSchema<Workflow>(EXPERIMENT_WORKFLOW)
     .optional()

@@ -10,7 +10,7 @@ import { podChaos } from "./pod-chaos.ts";
 import { stressChaos } from "./stress-chaos.ts";
 import { timeChaos } from "./time-chaos.ts";
 
-/** All kinds of faults. To add one, see docs/guides/adding-a-fault.md. */
+/** All kinds of faults. To add one, see docs/guides/development.md. */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export const FAULT_KINDS: readonly FaultKind<any>[] = [
   podChaos,

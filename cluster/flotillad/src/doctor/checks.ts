@@ -19,7 +19,6 @@ import { containerd, crun, docker } from "./runtime-checks.ts";
 
 /**
  * All checks by name, causes before their consequences. Each is a pure function.
- * docs/guides/troubleshooting.md describes them.
  */
 const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   tools,

@@ -1,6 +1,6 @@
 // A watch event has no headers, so a trace reaches controllers, the scheduler and the kubelet
 // through annotations of the object. This is an extension of Flotilla, which follows the proposal
-// KEP-5915. docs/guides/tracing.md has the rules.
+// KEP-5915. docs/guides/monitoring.md has the rules.
 import { parseRfc3339, rfc3339 } from "@flotilla/base";
 import { areTooLarge } from "./validate.ts";
 

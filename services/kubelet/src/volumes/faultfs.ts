@@ -1,5 +1,5 @@
 // Mounts a container's volumes through faultfs, a FUSE file system that injects disk faults
-// (docs/design/disk-faults.md).
+// (docs/design/flotillad.md).
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
