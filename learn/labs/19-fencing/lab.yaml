@@ -57,15 +57,19 @@ spec:
         - |
           echo "I have the key."
           while :; do
-            set -- \$(etcdctl get office/ --prefix --print-value-only)
+            office="\$(etcdctl get office/ --prefix --print-value-only)" || continue
+            set -- \$office
             left=\$((\$2 - 1))
             sleep 1
             answer="\$({
               test \$1 = no || echo "version(\"\$ETCD_LOCK_KEY\") > \"0\""
               printf '\nput office/left %s\nput sale/%s/%s sold\n\nput refused/%s %s\n\n' \$left \$NAME \$left \$NAME \$left
             } | etcdctl txn | head -n 1)"
-            test "\$answer" = SUCCESS || { echo "Seat \$left: refused."; exit 1; }
-            echo "Seat \$left: sold."
+            # There is no answer if the node was paused during the request.
+            case "\$answer" in
+              SUCCESS) echo "Seat \$left: sold." ;;
+              FAILURE) echo "Seat \$left: refused."; exit 1 ;;
+            esac
           done
     EOF
     }

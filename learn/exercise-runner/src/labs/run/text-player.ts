@@ -1,4 +1,4 @@
-import { sleep, waitFor } from "@flotilla/base";
+import { sleep, waitFor, withTimeout } from "@flotilla/base";
 import {
   fill,
   getNamespace,
@@ -19,6 +19,8 @@ const PATIENCE_MS = 20_000;
 const REPEAT_INTERVAL_MS = 1000;
 /** When a learner presses Ctrl-C in a command that watches or hangs. */
 const INTERRUPT_SECONDS = 5;
+/** How long any other command may take. */
+const COMMAND_TIMEOUT_MS = 180_000;
 /** The exit codes of an interrupted command, with the `timeout` of coreutils and of BusyBox. */
 const INTERRUPTED = [124, 143];
 
@@ -107,11 +109,11 @@ export class TextPlayer {
 
     const { signal } = this;
     const terminal = this.open(this.variables);
-    let result = await terminal.run(script, signal);
+    let result = await terminal.run(script);
     if (!isAcceptable(result)) {
       const polling = { timeoutMs: PATIENCE_MS, intervalMs: REPEAT_INTERVAL_MS, signal };
       await waitFor(this.labEnv.deps.clock, polling, async () => {
-        result = await terminal.run(script, signal);
+        result = await terminal.run(script);
         return isAcceptable(result);
       });
     }
@@ -133,7 +135,20 @@ export class TextPlayer {
   }
 
   private open(variables: Readonly<Record<string, unknown>>): Scripts {
-    return this.labEnv.scripts(getNamespace(this.lab.name), variables);
+    const scripts = this.labEnv.scripts(getNamespace(this.lab.name), variables);
+    return {
+      run: (script) =>
+        withTimeout(this.labEnv.deps.clock, COMMAND_TIMEOUT_MS, async (timeout) => {
+          const [result] = await Promise.allSettled([
+            scripts.run(script, AbortSignal.any([timeout, this.signal])),
+          ]);
+          if (timeout.aborted) {
+            throw new Error(`this didn't end within ${COMMAND_TIMEOUT_MS / 1000} s: ${script}`);
+          }
+          if (result.status === "rejected") throw result.reason;
+          return result.value;
+        }),
+    };
   }
 
   private answer(question: string, value: string): void {
