@@ -25,6 +25,10 @@ spec:
         - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].node"}
         # If the leader was paused, writes only succeed again after an election.
         - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5 && probe.writes.silence < 1.0 || now > at.frozen + 15.0}
+      ask:
+        - {name: created, is: recorded.oneWrites}
+      answers:
+        created: echo yes
       claims:
         - says: so etcd stays available
           run: |
@@ -40,6 +44,10 @@ spec:
         - {name: pages, value: probe.site.ok}
         - {name: twoWrites, value: probe.writes.silence < 1.5, when: now > at.count + 3.0}
         - {name: siteAnswers, value: probe.site.ok > recorded.pages}
+      ask:
+        - {name: page, is: recorded.siteAnswers}
+      answers:
+        page: echo yes
       mayFail: [kubectl create configmap two, kubectl get pods]
       claims:
         - says: it can't commit writes without a quorum

@@ -30,6 +30,10 @@ spec:
         - {name: cut, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.near)"}
         - {name: elections, value: term - recorded.term, when: now > at.cut + 10.0}
         - {name: writes, value: probe.writes.silence < 2.0}
+      ask:
+        - {name: won, is: recorded.elections > 0}
+      answers:
+        won: echo no
       claims:
         - says: "ignored the request: it still receives the leader's heartbeats"
           run: |

@@ -56,6 +56,10 @@ spec:
         - {name: dark, value: probe.site.silence}
         - {name: pods, value: "pods.map(p, p.metadata.name)"}
         - {name: address, value: "pods.filter(p, has(p.status.podIP))[0].status.podIP"}
+      ask:
+        - {name: page, is: recorded.siteAnswers}
+      answers:
+        page: echo no
       mayFail: [curl]
       claims:
         - says: and stops evictions

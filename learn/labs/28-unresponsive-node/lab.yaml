@@ -50,6 +50,10 @@ spec:
         - {name: noticed, value: "true", when: "!nodes.named(recorded.silent).is('Ready')"}
         - {name: frozenAfter, value: at.noticed - at.silent}
         - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != recorded.silent)"}
+      ask:
+        - {name: ready, is: recorded.left == recorded.endpoints}
+      answers:
+        ready: echo no
       claims:
         - says: Until then, the pods on {{silent}} remained endpoints of the Service
           run: |

@@ -8,6 +8,8 @@ import { StartedPlayground } from "./started-playground.ts";
 const TIMEOUT_MS = 10 * 60_000;
 /** How long a step may take after its solution. */
 const STEP_TIMEOUT_MS = 90_000;
+/** Waiting is cheap here, so the learner reads slowly enough for a step to end too early. */
+const READING_MS = 30_000;
 
 /** A playground cluster that runs lab solutions. */
 export class LabCluster {
@@ -46,6 +48,7 @@ export class LabCluster {
     const options = {
       archive: env.archive,
       limitMs: STEP_TIMEOUT_MS,
+      readingMs: READING_MS,
       signal: new AbortController().signal,
     };
     const solved = runSolution(env, env.load(dir), options)

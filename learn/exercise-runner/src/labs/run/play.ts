@@ -31,6 +31,8 @@ export interface SolutionOptions {
   archive: Archive;
   /** How long a step may take after its solution. */
   limitMs: number;
+  /** How long the learner reads between two blocks of commands. Default: two seconds. */
+  readingMs?: number;
   signal: AbortSignal;
   /** Gets a run that has passed all other tests. Returns what is wrong with it, if anything. */
   review?: (run: Run) => string | undefined;
@@ -45,12 +47,13 @@ export interface SolutionOptions {
 export async function runSolution(
   labEnv: LabEnvironment,
   found: FoundLab,
-  { archive, limitMs, signal, review }: SolutionOptions,
+  options: SolutionOptions,
 ): Promise<string | undefined> {
+  const { archive, review } = options;
   const problems: string[] = [];
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
-    const stepProblem = await runSteps(labEnv, found, journal, limitMs, signal);
+    const stepProblem = await runSteps(labEnv, found, journal, options);
     const run = replay(found.lab, journal.read());
     const problem = stepProblem ?? findTextErrors(labEnv, found, run) ?? review?.(run);
     if (problem) problems.push(problem);
@@ -72,8 +75,7 @@ async function runSteps(
   labEnv: LabEnvironment,
   { dir, lab }: FoundLab,
   journal: Journal,
-  limitMs: number,
-  signal: AbortSignal,
+  { limitMs, readingMs = 2000, signal }: SolutionOptions,
 ): Promise<string | undefined> {
   const { clock } = labEnv.deps;
   const tracker = new ProgressTracker(labEnv, lab, journal);
@@ -111,7 +113,7 @@ async function runSteps(
         if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
 
         await (solution === undefined
-          ? player.play(step, sections[i]!)
+          ? player.play(step, sections[i]!, readingMs)
           : runScript(name, solution));
         // The step's measurements may still be running after its last command.
         await Promise.race([watching, sleep(clock, limitMs, signal)]);

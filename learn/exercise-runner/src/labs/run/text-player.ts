@@ -12,8 +12,8 @@ import { mustRun, type ScriptResult, type Scripts } from "../lab/scripts.ts";
 import type { Journal } from "../record/journal.ts";
 import type { ProgressTracker } from "./progress-tracker.ts";
 
-/** How long a learner reads the text before each block of commands. */
-const READING_MS = 2000;
+/** How long a step's probes run before its first command. */
+const WARM_UP_MS = 2000;
 /** How long a learner keeps repeating a command that fails, for example until a pod has started. */
 const PATIENCE_MS = 20_000;
 const REPEAT_INTERVAL_MS = 1000;
@@ -56,10 +56,11 @@ export class TextPlayer {
 
   /**
    * Plays the current step.
+   * @param readingMs how long the learner reads between two blocks
    * @throws Error if a command fails, or if the step is done before the learner has reached its
    *   last block
    */
-  async play(step: Step, section: Section): Promise<void> {
+  async play(step: Step, section: Section, readingMs: number): Promise<void> {
     const { clock } = this.labEnv.deps;
     const index = this.tracker.run.step;
     const predict = () => {
@@ -69,8 +70,8 @@ export class TextPlayer {
     const onlyLooks = step.done === undefined && step.record.every(({ when }) => !when);
     if (!onlyLooks) predict();
 
-    for (const commands of listCommands(section.text)) {
-      await sleep(clock, READING_MS, this.signal);
+    for (const [i, commands] of listCommands(section.text).entries()) {
+      await sleep(clock, i === 0 ? WARM_UP_MS : readingMs, this.signal);
       if (this.tracker.run.step > index) {
         throw new Error(
           `step "${step.name}" was done before the learner had typed: ${commands[0]}`,
