@@ -42,16 +42,15 @@ spec:
     sleep 4
   steps:
     - name: plain
-      # With equal intervals, all customers would pause at once, and a pod could exit unnoticed.
       probes: &customers
         - {name: a, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: b, everyMs: 29, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: c, everyMs: 31, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: d, everyMs: 37, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: e, everyMs: 41, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: f, everyMs: 43, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: g, everyMs: 47, http: {service: "$app", path: /cgi-bin/order}}
-        - {name: h, everyMs: 53, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: b, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: c, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: d, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: e, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: f, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: g, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
+        - {name: h, everyMs: 25, http: {service: "$app", path: /cgi-bin/order}}
       predict:
         - {name: failsPlain, is: recorded.lostPlain > 0}
       record:

@@ -1,6 +1,6 @@
 import { beforeFirst } from "@flotilla/base";
 import { Directory, File, Input, type Process, parseOptions, UsageError } from "@flotilla/shell";
-import type { HttpRequest, HttpResponse } from "../../network/pod-network.ts";
+import { type HttpRequest, type HttpResponse, NetworkError } from "../../network/pod-network.ts";
 import type { ContainerProgram } from "../image.ts";
 
 const NOT_FOUND: HttpResponse = {
@@ -42,7 +42,10 @@ export const httpd: ContainerProgram = {
   },
 };
 
-/** Runs a CGI script (RFC 3875). Its stderr is the server's. */
+/**
+ * Runs a CGI script (RFC 3875). Its stderr is the server's.
+ * @throws NetworkError if the server is killed meanwhile
+ */
 async function runCgi(
   server: Process,
   script: string,
@@ -65,6 +68,8 @@ async function runCgi(
     ),
   ]);
   await server.runChild(child);
+  if (server.signal.aborted) throw new NetworkError("Connection reset by peer");
+
   const [, head = "", body = text] = /^([\s\S]*?)\r?\n\r?\n([\s\S]*)$/.exec(text) ?? [];
   const fields = [...head.matchAll(/^([\w-]+): *(.*)$/gm)].map(
     ([, name = "", value = ""]) => [name.toLowerCase(), value] as const,
