@@ -29,19 +29,18 @@ export class ContainerLogs {
       return (
         record !== undefined &&
         this.pumps.has(id) &&
-        this.follow(record, { final: record.phase.kind !== "running" })
+        this.follow(record, { final: record.phase.kind === "exited" })
       );
     });
   }
 
   /** Starts reading a container's output. Its processes can start after that. */
   open(record: ContainerRecord): void {
-    if (!this.pipes.has(record.id)) {
-      this.pipes.set(
-        record.id,
-        followPipes(this.context.containerStore.path(record.id), this.context.clock),
-      );
-    }
+    if (this.pipes.has(record.id)) return;
+    const { containerStore, clock } = this.context;
+    // Logging one stream's output before the other's is stored keeps their lines in order.
+    const logEarlierOutput = () => void this.follow(record, { final: false });
+    this.pipes.set(record.id, followPipes(containerStore.path(record.id), clock, logEarlierOutput));
   }
 
   /**

@@ -29,13 +29,16 @@ export class OutputPipe {
   private readonly fd: number;
   private readonly file: number;
   private readonly stream: Socket;
+  private readonly beforeAppend: () => void;
   private timer: Timer | undefined;
 
   /**
    * Opens the pipe and the output file, and starts copying.
    * @param path the file; the pipe next to it exists already
+   * @param beforeAppend is called before each chunk is written to the file
    */
-  constructor(path: string, clock: Clock) {
+  constructor(path: string, clock: Clock, beforeAppend: () => void) {
+    this.beforeAppend = beforeAppend;
     this.fd = openSync(getPipePath(path), constants.O_RDONLY | constants.O_NONBLOCK);
     this.file = openSync(path, "a", 0o640);
     const callback = (size: number): boolean => {
@@ -78,6 +81,7 @@ export class OutputPipe {
    * container would block until space is freed.
    */
   private append(chunk: Buffer): void {
+    this.beforeAppend();
     try {
       for (let at = 0; at < chunk.length;) at += writeSync(this.file, chunk, at);
     } catch (error) {
@@ -88,10 +92,23 @@ export class OutputPipe {
 
 /**
  * Follows the pipes of a container. The containers of the cluster's own components have no pipes.
+ * @param beforeSwitch is called when output arrives on the other stream than the last time, before
+ *   it is written. The two files don't record in which order their contents arrived.
  */
-export function followPipes(directory: string, clock: Clock): OutputPipe[] {
+export function followPipes(
+  directory: string,
+  clock: Clock,
+  beforeSwitch: () => void,
+): OutputPipe[] {
+  let lastPath: string | undefined;
+  const follow = (path: string) =>
+    new OutputPipe(path, clock, () => {
+      if (lastPath !== undefined && lastPath !== path) beforeSwitch();
+      lastPath = path;
+    });
+
   return ["stdout", "stderr"]
     .map((name) => `${directory}/${name}`)
     .filter((path) => existsSync(getPipePath(path)))
-    .map((path) => new OutputPipe(path, clock));
+    .map(follow);
 }
