@@ -63,9 +63,9 @@ spec:
       predict:
         - {name: restarts, is: recorded.anyRestart}
       record:
-        - {name: uptime, value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].restartCount)"}
+        - {name: containers, value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].containerID)"}
         - name: anyRestart
-          value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].restartCount) != recorded.uptime"
+          value: "pods.filter(p, p.spec.nodeName == recorded.silent).exists(p, !(p.status.containerStatuses[0].containerID in recorded.containers))"
           when: "nodes.named(recorded.silent).is('Ready') && pods.filter(p, p.spec.nodeName == recorded.silent).ready() > 0"
       claims:
         - says: The pods continued without a restart
