@@ -17,7 +17,8 @@ spec:
     - run: |
         identity=$(flotilla ssh $controlPlane "kubectl --kubeconfig /root/$team-$user.conf auth whoami -o 'jsonpath={.status.userInfo.username} {.status.userInfo.groups[*]}'")
         [ "$identity" = "$user $team-on-call system:authenticated" ]
-        [ -z "$(flotilla ssh $controlPlane "kubectl --kubeconfig /root/$team-$user.conf config view --minify -o 'jsonpath={.users[*].user.as}'")" ]
+        impersonated=$(flotilla ssh $controlPlane "kubectl --kubeconfig /root/$team-$user.conf config view --minify -o 'jsonpath={.users[*].user.as}'")
+        [ -z "$impersonated" ]
       en: It is for {{user}}, in that group only
       es: Es de {{user}}, y solo en ese grupo
   shortcuts:

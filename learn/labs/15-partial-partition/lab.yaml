@@ -30,8 +30,9 @@ spec:
         - {name: cut, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.near)"}
         - {name: elections, value: term - recorded.term, when: now > at.cut + 10.0}
         - {name: writes, value: probe.writes.silence < 2.0}
+        - {name: nearLeads, value: etcdLeader == recorded.near}
       ask:
-        - {name: won, is: recorded.elections > 0}
+        - {name: won, is: recorded.nearLeads}
       answers:
         won: echo no
       claims:

@@ -51,7 +51,7 @@ spec:
         - {name: frozenAfter, value: at.noticed - at.silent}
         - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != recorded.silent)"}
       ask:
-        - {name: ready, is: recorded.left == recorded.endpoints}
+        - {name: ready, is: "false"}
       answers:
         ready: echo no
       claims:

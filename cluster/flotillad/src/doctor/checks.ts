@@ -17,9 +17,7 @@ import type { Finding, Verdict } from "./report.ts";
 import { disk, memory, ports, subnets } from "./resource-checks.ts";
 import { containerd, crun, docker } from "./runtime-checks.ts";
 
-/**
- * All checks by name, causes before their consequences. Each is a pure function.
- */
+/** All checks by name, causes before their consequences. Each is a pure function. */
 const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   tools,
   namespaces,

@@ -93,7 +93,7 @@ const step = z.strictObject({
   mayFail: z
     .array(text)
     .default([])
-    .describe("Parts of those commands that are meant to fail or hang. All others must succeed."),
+    .describe("Parts of those commands that may fail or hang. All others must succeed."),
   solution: text
     .optional()
     .describe(

@@ -23,9 +23,12 @@ const INTERRUPT_SECONDS = 5;
 const COMMAND_TIMEOUT_MS = 180_000;
 /** The exit codes of an interrupted command, with the `timeout` of coreutils and of BusyBox. */
 const INTERRUPTED = [124, 143];
+/** The shell's exit code for a command that doesn't exist. */
+const NOT_FOUND = 127;
 
 const WATCHES = /^kubectl\b.* (--watch|-w|watch|logs .*(-f|--follow))( |$)/;
-const ASSIGNMENT = /^(\w+)=/;
+/** Matches a command that only sets a variable, to a word or to another command's output. */
+const ASSIGNMENT = /^(\w+)=(\S*|"?\$\(.*\)"?)$/;
 
 /**
  * Plays a lab from its text, as a learner with one terminal does: it makes a step's predictions,
@@ -57,12 +60,18 @@ export class TextPlayer {
   /**
    * Plays the current step.
    * @param readingMs how long the learner reads between two blocks
-   * @throws Error if a command fails, or if the step is done before the learner has reached its
-   *   last block
+   * @throws Error if a command fails, if a blank or an entry of `mayFail` is in no command, or if
+   *   the step is done before the learner has reached its last block
    */
   async play(step: Step, section: Section, readingMs: number): Promise<void> {
     const { clock } = this.labEnv.deps;
     const index = this.tracker.run.step;
+    const blocks = listCommands(section.text);
+    const unused = [...Object.keys(step.blanks), ...step.mayFail].find(
+      (part) => !blocks.flat().some((command) => command.includes(part)),
+    );
+    if (unused) throw new Error(`no command in step "${step.name}" contains "${unused}"`);
+
     const predict = () => {
       for (const { name } of step.predict) this.answer(name, "no idea");
     };
@@ -70,7 +79,7 @@ export class TextPlayer {
     const onlyLooks = step.done === undefined && step.record.every(({ when }) => !when);
     if (!onlyLooks) predict();
 
-    for (const [i, commands] of listCommands(section.text).entries()) {
+    for (const [i, commands] of blocks.entries()) {
       await sleep(clock, i === 0 ? WARM_UP_MS : readingMs, this.signal);
       if (this.tracker.run.step > index) {
         throw new Error(
@@ -106,7 +115,9 @@ export class TextPlayer {
       ...(variable ? [`printf %s "$${variable}"`] : []),
     ].join("\n");
     const isAcceptable = ({ code }: ScriptResult) =>
-      code === 0 || mayFail || (isInterrupted && INTERRUPTED.includes(code));
+      code === 0 ||
+      (mayFail && code !== NOT_FOUND) ||
+      (isInterrupted && INTERRUPTED.includes(code));
 
     const { signal } = this;
     const terminal = this.open(this.variables);
@@ -122,7 +133,7 @@ export class TextPlayer {
     if (!isAcceptable(result)) {
       const printed = (result.errors || result.output).trim();
       throw new Error(
-        `in step "${step.name}", this exited with code ${result.code}: ${command}\n${printed}`,
+        `in step "${step.name}", this command exited with code ${result.code}: ${command}\n${printed}`,
       );
     }
     if (variable) this.variables[variable] = result.output;
@@ -144,7 +155,9 @@ export class TextPlayer {
             scripts.run(script, AbortSignal.any([timeout, this.signal])),
           ]);
           if (timeout.aborted) {
-            throw new Error(`this didn't end within ${COMMAND_TIMEOUT_MS / 1000} s: ${script}`);
+            throw new Error(
+              `this command didn't end within ${COMMAND_TIMEOUT_MS / 1000} s: ${script}`,
+            );
           }
           if (result.status === "rejected") throw result.reason;
           return result.value;
