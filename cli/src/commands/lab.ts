@@ -7,6 +7,7 @@ import { EXIT_POLICIES, runAndExit } from "../run-and-exit.ts";
 interface LabCommand {
   usage: string;
   summary: string;
+  hidden?: boolean;
 }
 
 const COMMANDS: LabCommand[] = [
@@ -21,6 +22,7 @@ const COMMANDS: LabCommand[] = [
   { usage: "reset", summary: "restart the current lab" },
   { usage: "stop", summary: "stop the lab and revert its changes" },
   { usage: "follow", summary: "for integrations: list and run labs over JSON Lines" },
+  { usage: "observe", summary: "record the progress of the current lab", hidden: true },
   {
     usage: "results",
     summary: "export your results of labs and drills to a file for your teacher",
@@ -31,7 +33,7 @@ const COMMANDS: LabCommand[] = [
   },
   {
     usage: "test [labs...]",
-    summary: "for authors: run the solutions, and fail if a check is wrong",
+    summary: "for authors: play labs from their texts, and fail if a check is wrong",
   },
 ];
 
@@ -41,8 +43,8 @@ export function labCommands(program: Command, context: Context): void {
     .command("lab")
     .summary("Learn with guided labs: predict, break, observe, explain");
 
-  for (const { usage, summary } of COMMANDS) {
-    const command = common(lab.command(usage))
+  for (const { usage, summary, hidden = false } of COMMANDS) {
+    const command = common(lab.command(usage, { hidden }))
       .summary(summary)
       .description(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)
       .option(

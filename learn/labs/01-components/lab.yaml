@@ -44,7 +44,7 @@ spec:
         - {name: apiAnswers, value: output == 'yes'}
       command: kubectl get --raw=/readyz --request-timeout=1s >/dev/null 2>&1 && echo yes || echo no
       ask:
-        - {name: page, is: "true"}
+        - {name: page, is: recorded.siteAnswers}
       mayFail: [kubectl get pods]
       answers:
         page: echo yes

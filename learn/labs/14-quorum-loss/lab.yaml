@@ -26,7 +26,7 @@ spec:
         # If the leader was paused, writes only succeed again after an election.
         - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5 && probe.writes.silence < 1.0 || now > at.frozen + 15.0}
       ask:
-        - {name: created, is: "true"}
+        - {name: created, is: recorded.oneWrites}
       answers:
         created: echo yes
       claims:
@@ -45,7 +45,7 @@ spec:
         - {name: twoWrites, value: probe.writes.silence < 1.5, when: now > at.count + 3.0}
         - {name: siteAnswers, value: probe.site.ok > recorded.pages}
       ask:
-        - {name: page, is: "true"}
+        - {name: page, is: recorded.siteAnswers}
       answers:
         page: echo yes
       mayFail: [kubectl create configmap two, kubectl get pods]

@@ -57,7 +57,7 @@ spec:
         - {name: pods, value: "pods.map(p, p.metadata.name)"}
         - {name: address, value: "pods.filter(p, has(p.status.podIP))[0].status.podIP"}
       ask:
-        - {name: page, is: "false"}
+        - {name: page, is: recorded.siteAnswers}
       answers:
         page: echo no
       mayFail: [curl]

@@ -16,7 +16,7 @@ export interface LabOptions extends LearnerOptions {
   subcommand: keyof typeof COMMANDS;
   /** The subcommand's arguments, such as the lab to start. */
   args?: string[];
-  /** Whether `check` keeps watching until the lab is complete. */
+  /** Whether `status` keeps watching until the lab is complete. */
   watch?: boolean;
   /** The file that `results` writes. */
   file?: string;
@@ -28,8 +28,8 @@ export interface LabOptions extends LearnerOptions {
 
 /** With the default failover timing, it takes 50 s until a silent node is NotReady. */
 const DEFAULT_TIMEOUT_SECONDS = 120;
-/** The subcommands that work without a cluster. */
-const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify"];
+/** The subcommands that don't start the cluster's flotillad. */
+const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify", "observe"];
 
 /**
  * Runs one subcommand of `flotilla lab`, and resolves to its exit code.

@@ -51,7 +51,7 @@ export interface HostConfig {
 export interface LabRunnerConfig extends HostConfig {
   /** The arguments of a subcommand of `flotilla lab`. */
   args: string[];
-  /** Whether `check` keeps watching until the lab is complete. */
+  /** Whether `status` keeps watching until the lab is complete. */
   watch: boolean;
   file: string;
   /** How long `test` lets a step take after its solution. */

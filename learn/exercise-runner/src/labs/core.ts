@@ -2,10 +2,16 @@
 export { LabError } from "./errors.ts";
 export { type FoundLab, findLabDir, inOrder, readLabDir } from "./lab/catalog.ts";
 export { type Control, createControlClient } from "./lab/control.ts";
-export type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "./lab/environment.ts";
+export type {
+  ActiveLab,
+  LabEnvironment,
+  LabEnvironmentDeps,
+  ObserverReport,
+} from "./lab/environment.ts";
 export { createNamespace, journalAt, removeNamespace, SIMULATED } from "./lab/prepare.ts";
 export { buildResultsFile } from "./lab/progress.ts";
 export type { ScriptResult, Scripts } from "./lab/scripts.ts";
+export { observeLab } from "./observe/observer.ts";
 export type { Archive } from "./record/archive.ts";
 export { entryIn } from "./record/chain.ts";
 export { verifyDrills } from "./record/drill-results.ts";

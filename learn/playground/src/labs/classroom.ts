@@ -1,5 +1,5 @@
 import { Mutex } from "@flotilla/base";
-import type { ActiveLab } from "@flotilla/exercise-runner/labs/core";
+import type { ActiveLab, ObserverReport } from "@flotilla/exercise-runner/labs/core";
 import type { Playground } from "../dashboard/playground.ts";
 import type { BrowserArchive } from "./storage.ts";
 
@@ -15,8 +15,8 @@ export class Classroom {
   readonly files: LabFiles;
   readonly archive: BrowserArchive;
   current: ActiveLab | undefined;
-  /** The environment that watches the lab. */
-  watcher: object | undefined;
+  /** The lab's observer, while it is running. */
+  observer: { report?: ObserverReport } | undefined;
   /**
    * The most recently assigned process ID. Each environment stands for a process on a real host,
    * and has an ID of its own.

@@ -8,6 +8,8 @@ import {
   inOrder,
   type LabEnvironment,
   type LabEnvironmentDeps,
+  type ObserverReport,
+  observeLab,
   readLabDir,
   type Scripts,
   type Signer,
@@ -35,6 +37,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
   readonly dirs: readonly string[];
   private readonly classroom: Classroom;
   private readonly found = new Map<string, FoundLab>();
+  private observerFailure: unknown;
 
   constructor(classroom: Classroom, language: Language) {
     const { playground, files, archive } = classroom;
@@ -116,12 +119,21 @@ export class BrowserLabEnvironment implements LabEnvironment {
     return this.classroom.playground.drill !== undefined;
   }
 
-  claimWatch(): boolean {
-    this.classroom.watcher ??= this;
-    return this.classroom.watcher === this;
+  startObserver(): void {
+    const { classroom, observerFailure } = this;
+    this.observerFailure = undefined;
+    if (observerFailure) throw observerFailure;
+    if (classroom.observer) return;
+
+    const observer: Classroom["observer"] = {};
+    classroom.observer = observer;
+    const publish = (report: ObserverReport) => (observer.report = report);
+    void observeLab(this, { publish, shouldStop: () => false })
+      .catch((error) => (this.observerFailure = error))
+      .finally(() => (classroom.observer = undefined));
   }
 
-  releaseWatch(): void {
-    if (this.classroom.watcher === this) this.classroom.watcher = undefined;
+  observerReport(): ObserverReport | undefined {
+    return this.classroom.observer?.report;
   }
 }

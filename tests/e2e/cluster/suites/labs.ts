@@ -26,6 +26,34 @@ export function labSolutions(cluster: TestCluster, labs: string[]): void {
   }
 }
 
+/** Plays lab 1, which pauses the API servers, without a command that keeps running. */
+export function labInOneTerminal(cluster: TestCluster): void {
+  test("in one terminal, a lab measures between commands, and explains the steps that it has seen", async () => {
+    const lab = async (...args: string[]) =>
+      (await cluster.tryFlotilla(["lab", ...args, "--language", "en"], { env })).stdout;
+    const servers = ["cp1", "cp2", "cp3"].map((node) => `kube-apiserver@${node}`);
+    await lab("start", "components");
+    try {
+      const count = (await cluster.kubectl("get", "nodes", "-o", "name")).trim().split("\n").length;
+      const { node } = await cluster.waitForLeader("kube-scheduler");
+      await lab("answer", `count=${count}`, `leader=${node}`);
+      assert.match(await lab("answer", "kubectl=no", "site=yes"), /Step 3 of 4/);
+
+      for (const server of servers) await cluster.flotilla(["pause", server]);
+      let printed = await lab("answer", "page=yes");
+      await eventually(async () => {
+        if (!printed.includes("Step 4 of 4")) printed = await lab("status");
+        assert.match(printed, /Step 4 of 4/);
+      });
+      assert.match(printed, /You\s+predicted\s+yes\.\s+In\s+your\s+run\s+it\s+was\s+yes/);
+    } finally {
+      await lab("stop");
+    }
+    // `lab stop` has resumed the API servers, which the last step asks of the learner.
+    assert.match(await lab("ls"), /^1 +components .* 3\/4 /m);
+  });
+}
+
 /** Tests the lab workflows of authors and learners. Nothing here kills a component. */
 export function labsSuite(cluster: TestCluster): void {
   test("a solution that does nothing fails", async () => {

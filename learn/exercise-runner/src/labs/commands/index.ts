@@ -2,6 +2,7 @@ import type { Command } from "./command.ts";
 import { follow } from "./follow.ts";
 import { answer, hint, status } from "./learn.ts";
 import { ls, reset, start, stop } from "./lifecycle.ts";
+import { observe } from "./observe.ts";
 import { results, verify } from "./results.ts";
 import { test } from "./test.ts";
 
@@ -15,6 +16,7 @@ export const COMMANDS = {
   reset,
   stop,
   follow,
+  observe,
   results,
   verify,
   test,

@@ -1,7 +1,7 @@
-import { sleep } from "@flotilla/base";
 import {
   getCorrectAnswer,
   isCorrect,
+  type Missing,
   nextLab,
   type Question,
   type Run,
@@ -21,13 +21,13 @@ import type { Command, CommandDeps } from "./command.ts";
 
 /** How long a one-shot check observes the cluster before it reports a step as incomplete. */
 const OBSERVE_MS = 1_500;
-/** Timeout for the step's command, which takes longer on a loaded host. */
+/** Timeout for the observer's start and the step's command, which are slow on a loaded host. */
 const COMMAND_TIMEOUT_MS = 20_000;
 
 function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
-  const { dir, journal, preparing } = getCurrentLab(labEnv);
+  const { dir, journal, preparing, isEnding } = getCurrentLab(labEnv);
   if (labEnv.isAlive(preparing)) throw new LabError((messages) => messages.stillPreparing);
-  if (preparing) throw new LabError((messages) => messages.subPathError);
+  if (preparing || isEnding) throw new LabError((messages) => messages.incomplete);
   return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
 }
 
@@ -39,9 +39,9 @@ export const status: Command = async ({ labEnv, screen, input, signal }) => {
   const { found, journal } = open(labEnv);
   const { config } = labEnv;
   const steps = found.lab.spec.steps.length;
-  const before = replay(found.lab, journal.read());
+  const shown = labEnv.shownStep(journal.path);
 
-  if (config.watch && before.step < steps) {
+  if (config.watch && shown < steps) {
     const finished = await watch(
       { labEnv, screen, input: config.terminal ? input : undefined, signal },
       found,
@@ -60,16 +60,15 @@ export const status: Command = async ({ labEnv, screen, input, signal }) => {
     return run.step === steps ? 0 : 1;
   }
 
-  printProgress(labEnv, screen, found, before, run);
+  printProgress(labEnv, screen, found, journal, shown, run);
   if (run.step === steps) return 0;
 
-  printMissing(screen, found, run, result);
+  printMissing(screen, result);
   return 1;
 };
 
 /** Says why the current step isn't complete. */
-function printMissing(screen: Screen, found: FoundLab, run: Run, result: CheckResult): void {
-  const { missing, unobserved, load } = result;
+function printMissing(screen: Screen, { missing, unobserved, load }: CheckResult): void {
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
     const text =
@@ -79,45 +78,44 @@ function printMissing(screen: Screen, found: FoundLab, run: Run, result: CheckRe
     screen.printMarkdown(`▸ ${text}`);
   }
   if (load.isBusy) screen.printMarkdown(screen.messages.busy(load));
-  if (found.lab.spec.steps[run.step]?.probes.length) screen.printMarkdown(screen.messages.measured);
 }
 
 interface CheckResult {
-  missing: ReturnType<ProgressTracker["missing"]>;
+  missing: Missing[];
   /** Sources that could not be observed. */
   unobserved: string[];
   load: LoadSummary;
 }
 
-/** Observes the cluster briefly, unless another process is already watching the lab. */
+/** Gives the observer time to notice what the learner has just done. */
 async function checkOnce(
   labEnv: HostLabEnvironment,
   { lab }: FoundLab,
   journal: Journal,
 ): Promise<CheckResult> {
   const load = new HostLoad(labEnv.deps.clock);
-  if (labEnv.isWatched) {
-    await sleep(labEnv.deps.clock, OBSERVE_MS / 3);
-    load.stop();
-    return { missing: [], unobserved: [], load: load.summary() };
-  }
   const tracker = new ProgressTracker(labEnv, lab, journal);
+  const beganMs = labEnv.deps.clock.now();
+  const isDone = (run: Run) => run.step === lab.spec.steps.length;
+  const isUpToDate = () => {
+    const { report } = tracker;
+    return report !== undefined && (report.commandStartedMs ?? beganMs) >= beganMs;
+  };
   try {
-    const isDone = (run: Run) => run.step === lab.spec.steps.length;
     await tracker.until(isDone, AbortSignal.timeout(OBSERVE_MS));
     await tracker.until(
-      (run) => isDone(run) || tracker.hasOutput,
+      (run) => isDone(run) || isUpToDate(),
       AbortSignal.timeout(COMMAND_TIMEOUT_MS),
     );
-    return { missing: tracker.missing(), unobserved: tracker.unobserved, load: load.summary() };
+    const unobserved = tracker.report?.unobserved ?? [];
+    return { missing: tracker.missing(), unobserved, load: load.summary() };
   } finally {
     load.stop();
-    tracker.close();
   }
 }
 
 /**
- * Observes the cluster briefly, until the correct answers to these questions are known. Resolves to
+ * Waits briefly until the correct answers to these questions are known. Resolves to
  * the run's state.
  */
 async function waitForCorrectAnswers(
@@ -128,24 +126,22 @@ async function waitForCorrectAnswers(
 ): Promise<Run> {
   const isKnown = (run: Run) =>
     questions.every((question) => getCorrectAnswer(question, run) !== undefined);
-  // Another watcher may have completed the step already, so the journal is always read.
-  const tracker = new ProgressTracker(labEnv, lab, journal, { finishesSteps: false });
-  try {
-    await tracker.until(isKnown, AbortSignal.timeout(OBSERVE_MS));
-    return tracker.run;
-  } finally {
-    tracker.close();
-  }
+  const tracker = new ProgressTracker(labEnv, lab, journal);
+  await tracker.until(isKnown, AbortSignal.timeout(OBSERVE_MS));
+  return tracker.run;
 }
 
+/** Prints the explanations of the steps from `shown` on that are complete, and then what is next. */
 function printProgress(
   labEnv: HostLabEnvironment,
   screen: Screen,
   found: FoundLab,
-  before: Run,
+  journal: Journal,
+  shown: number,
   run: Run,
 ): void {
-  for (let step = before.step; step < run.step; step++) screen.done(found, step, run);
+  labEnv.setShownStep(journal.path, run.step);
+  for (let step = shown; step < run.step; step++) screen.done(found, step, run);
   if (run.step < found.lab.spec.steps.length) {
     screen.step(found, run);
   } else {
@@ -158,14 +154,14 @@ async function leadOn(
   { labEnv, screen }: CommandDeps,
   found: FoundLab,
   journal: Journal,
-  before: Run,
+  shown: number,
 ): Promise<void> {
   const result = await checkOnce(labEnv, found, journal);
   const run = replay(found.lab, journal.read());
-  if (run.step > before.step) {
-    printProgress(labEnv, screen, found, before, run);
+  if (run.step > shown) {
+    printProgress(labEnv, screen, found, journal, shown, run);
   } else {
-    printMissing(screen, found, run, result);
+    printMissing(screen, result);
     screen.printMarkdown(screen.messages.seeStatus);
   }
 }
@@ -175,6 +171,7 @@ export const answer: Command = async (deps) => {
   const { labEnv, screen } = deps;
   const { found, journal } = open(labEnv);
   const run = replay(found.lab, journal.read());
+  const shown = labEnv.shownStep(journal.path);
   const { predict = [], ask = [] } = found.lab.spec.steps[run.step] ?? {};
 
   const submitted: { question: Question; value: string }[] = [];
@@ -195,7 +192,7 @@ export const answer: Command = async (deps) => {
 
   if (submitted.length === 0) {
     screen.printMarkdown(screen.messages.predicted);
-    await leadOn(deps, found, journal, run);
+    await leadOn(deps, found, journal, shown);
     return 0;
   }
 
@@ -221,15 +218,18 @@ export const answer: Command = async (deps) => {
   }
 
   screen.printMarkdown(isGraded ? screen.messages.right : screen.messages.ungraded);
-  await leadOn(deps, found, journal, run);
+  await leadOn(deps, found, journal, shown);
   return 0;
 };
 
 /** Prints the next hint for the current step, after those already shown. */
-export const hint: Command = async ({ labEnv, screen }) => {
+export const hint: Command = async (deps) => {
+  const { labEnv, screen } = deps;
   const { found, journal } = open(labEnv);
-  const step = found.lab.spec.steps[replay(found.lab, journal.read()).step];
-  if (!step) return status({ labEnv, screen, input: process.stdin, signal: AbortSignal.abort() });
+  const index = replay(found.lab, journal.read()).step;
+  const step = found.lab.spec.steps[index];
+  // A learner who has completed the step in the meantime needs the next one, and not its hint.
+  if (!step || index > labEnv.shownStep(journal.path)) return status(deps);
   journal.append([{ atMs: labEnv.deps.clock.now(), type: "hinted", step: step.name }]);
   screen.hints(found, replay(found.lab, journal.read()), "all");
   return 0;

@@ -3,8 +3,12 @@ import { getNamespace, type LabRow, nextLab, replay, TOPICS } from "@flotilla/ex
 import { findLab } from "../host/lab-dirs.ts";
 import { getCurrentLab, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { getProgress } from "../lab/progress.ts";
+import { ProgressTracker } from "../run/progress-tracker.ts";
 import { watch } from "../run/watch.ts";
 import type { Command, CommandDeps } from "./command.ts";
+
+/** How long `start` waits for the observer, which must see the state before the first command. */
+const OBSERVER_START_MS = 15_000;
 
 /** Lists all labs in the suggested order, with the learner's progress. */
 export const ls: Command = async ({ labEnv, screen }) => {
@@ -41,6 +45,8 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   screen.intro(found, run);
   screen.printMarkdown(screen.messages.namespace(getNamespace(found.lab.name)));
   if (!labEnv.config.terminal) {
+    const tracker = new ProgressTracker(labEnv, found.lab, journal);
+    await tracker.until(() => tracker.report !== undefined, AbortSignal.timeout(OBSERVER_START_MS));
     screen.step(found, run);
     return 0;
   }

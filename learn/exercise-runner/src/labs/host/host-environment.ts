@@ -20,7 +20,12 @@ import { parse, stringify } from "yaml";
 import type { HostConfig, LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { type Control, createControlClient } from "../lab/control.ts";
-import type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "../lab/environment.ts";
+import type {
+  ActiveLab,
+  LabEnvironment,
+  LabEnvironmentDeps,
+  ObserverReport,
+} from "../lab/environment.ts";
 import type { Scripts } from "../lab/scripts.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Signer } from "../record/signature.ts";
@@ -28,9 +33,9 @@ import { fileArchive } from "./file-archive.ts";
 import { httpGet } from "./http-get.ts";
 import { makeImages } from "./images.ts";
 import { labDirs, loadLab } from "./lab-dirs.ts";
+import { ObserverProcess } from "./observer-process.ts";
 import { hostScripts } from "./script.ts";
 import { SigningKey } from "./signing-key.ts";
-import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
 
 /** The lab environment of a real cluster. All state is in files, which several processes share. */
 export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
@@ -41,6 +46,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
   /** This cluster's lab state directory, deleted with the cluster. */
   readonly dir: string;
   readonly archive: Archive;
+  readonly observer: ObserverProcess;
   readonly self: ProcessId = readStat(process.pid)!;
   readonly isAlive = isAlive;
   readonly httpGet = httpGet;
@@ -55,6 +61,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     this.dir = join(config.stateDir, "lab");
     this.home = join(config.home, ".labs");
     this.archive = fileArchive(this.home);
+    this.observer = new ObserverProcess(this.dir, config);
   }
 
   get language(): Language {
@@ -85,7 +92,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
   get control(): Control {
     const { clock } = this.deps;
     this.openControl ??= createControlClient(
-      new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }),
+      new Channel(`unix://${this.controlSocket}`, { clock }),
     );
     return this.openControl;
   }
@@ -129,6 +136,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
       namespacesBefore: { "*": "string" },
       flagsBefore: [{}],
       preparing: {},
+      isEnding: "boolean",
     });
   }
 
@@ -199,20 +207,33 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     }
   }
 
+  startObserver(): void {
+    this.observer.start();
+  }
+
+  observerReport(): ObserverReport | undefined {
+    return this.observer.readReport();
+  }
+
   /**
-   * Returns whether another process is already watching the lab, so that this one only has to read
-   * the journal.
+   * Returns the index of the last step that a terminal has shown. The observer may have completed
+   * it since.
    */
-  get isWatched(): boolean {
-    return isWatched(this.dir);
+  shownStep(journal: string): number {
+    const shown = readSavedFile<{ journal: string; step: number }>(join(this.dir, "shown.json"), {
+      "journal!": "string",
+      "step!": "number",
+    });
+    return shown?.journal === journal ? shown.step : 0;
   }
 
-  claimWatch(): boolean {
-    return claimWatch(this.dir);
+  setShownStep(journal: string, step: number): void {
+    replaceFile(join(this.dir, "shown.json"), JSON.stringify({ journal, step }));
   }
 
-  releaseWatch(): void {
-    releaseWatch(this.dir);
+  /** Returns the path of flotillad's socket. */
+  get controlSocket(): string {
+    return join(this.config.stateDir, "run/control.sock");
   }
 
   /** Returns the name of the cluster's context in kubeconfig files. */

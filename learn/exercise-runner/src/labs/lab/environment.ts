@@ -27,6 +27,24 @@ export interface ActiveLab {
   flagsBefore: ComponentFlag[];
   /** The process that is setting up the lab. Unset once setup is complete. */
   preparing?: ProcessId;
+  /** Set when the teardown begins, whose repairs must not count as the learner's. */
+  isEnding?: boolean;
+}
+
+/** What a lab's observer knows about the current step, beyond the journal. */
+export interface ObserverReport {
+  /** The path of the lab's journal. */
+  journal: string;
+  /** The index of the step. */
+  step: number;
+  /** Whether every source has been polled once, and every probe has succeeded or failed once. */
+  hasStarted: boolean;
+  /** Whether the cluster isn't in the state that the step requires. */
+  isStateMissing: boolean;
+  /** The sources that are unavailable, each with its error. */
+  unobserved: string[];
+  /** If the step has a command: when its last finished run started, in Unix milliseconds, or 0. */
+  commandStartedMs?: number;
 }
 
 /**
@@ -86,7 +104,11 @@ export interface LabEnvironment {
   /** Identifies this process. */
   readonly self: ProcessId;
   isAlive(id: ProcessId | undefined): boolean;
-  /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
-  claimWatch(): boolean;
-  releaseWatch(): void;
+  /**
+   * Starts `observeLab` in the background, unless it is running.
+   * @throws the error of an observer that this environment has started before
+   */
+  startObserver(): void;
+  /** Returns the latest report of the running observer. */
+  observerReport(): ObserverReport | undefined;
 }

@@ -125,6 +125,7 @@ async function tearDownCurrent(
 ): Promise<boolean> {
   const current = labEnv.activeLab();
   if (!current) return false;
+  labEnv.setCurrent({ ...current, isEnding: true });
   await restore(labEnv.control, labEnv.deps.clock);
   const { lab } = labEnv.load(current.dir);
   const { values } = replay(lab, journalAt(labEnv, current.journal).read());

@@ -51,5 +51,5 @@ test("an unresponsive source is reported until it responds", async () => {
   respond = async () => "cp2_5";
   await clock.advanceAsync(100);
   assert.deepEqual([labWatcher.unobserved, labWatcher.observation().etcdLeader], [[], "cp2"]);
-  labWatcher.close();
+  labWatcher[Symbol.dispose]();
 });

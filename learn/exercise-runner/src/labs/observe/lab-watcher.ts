@@ -55,7 +55,7 @@ export class LabWatcher {
   private step = new AbortController();
   private observed: Partial<Observation> = {};
   private probes = new Map<string, ProbeRun>();
-  private hasCommand = false;
+  private outputStartedMs = 0;
   /** Why a source is currently unavailable, by its variable name in expressions. */
   private readonly failures = new Map<string, string>();
 
@@ -87,7 +87,7 @@ export class LabWatcher {
     this.step = new AbortController();
     this.observed = {};
     this.failures.clear();
-    this.hasCommand = step.command !== undefined;
+    this.outputStartedMs = 0;
 
     const { signal } = this.step;
     const { clock, control } = this.deps;
@@ -136,9 +136,12 @@ export class LabWatcher {
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;
-      poll("command", COMMAND_MS, async () => ({
-        output: (await this.deps.scripts.run(command, signal)).output.trim(),
-      }));
+      poll("command", COMMAND_MS, async () => {
+        const startedMs = clock.now();
+        const { output } = await this.deps.scripts.run(command, signal);
+        if (!signal.aborted) this.outputStartedMs = startedMs;
+        return { output: output.trim() };
+      });
     }
 
     this.probes = new Map(
@@ -162,9 +165,9 @@ export class LabWatcher {
     return [...lists, ...[...this.failures].map(([what, why]) => `${what}: ${why}`)];
   }
 
-  /** Returns whether the step's command has run at least once, if it has one. */
-  get hasOutput(): boolean {
-    return !this.hasCommand || this.observed.output !== undefined;
+  /** Returns when the command that printed the current `output` started, or 0 if none has. */
+  get commandStartedMs(): number {
+    return this.outputStartedMs;
   }
 
   /**
@@ -191,7 +194,7 @@ export class LabWatcher {
     };
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.step.abort();
     this.stopped.abort();
   }

@@ -16,11 +16,11 @@ import { type FoundLab, findLabDir } from "../lab/catalog.ts";
 import type { ActiveLab, LabEnvironment } from "../lab/environment.ts";
 import { getCurrentLab, journalAt, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { buildResultsFile, getProgress } from "../lab/progress.ts";
+import { isObservable } from "../observe/observer.ts";
 import type { Journal } from "../record/journal.ts";
 import { MESSAGES } from "../words/messages.ts";
-import { ProgressTracker } from "./progress-tracker.ts";
+import { POLL_INTERVAL_MS } from "./progress-tracker.ts";
 
-const POLL_INTERVAL_MS = 200;
 const DEFAULT_CLUSTER = "flotilla";
 
 interface OpenLab {
@@ -58,14 +58,9 @@ export class LabServer {
       const current = this.labEnv.activeLab();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
       const { open } = this;
-      const run = open && replayRun(open);
+      if (open && isObservable(current) && !isDone(open)) this.labEnv.startObserver();
       this.publish(current);
-      const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
-      if (isReady) {
-        await this.track(open, signal);
-      } else {
-        await sleep(this.clock, POLL_INTERVAL_MS, signal);
-      }
+      await sleep(this.clock, POLL_INTERVAL_MS, signal);
     }
     await this.mutex.drained();
   }
@@ -76,26 +71,6 @@ export class LabServer {
       journal: journalAt(this.labEnv, current.journal),
     };
     this.labs = getProgress(this.labEnv);
-  }
-
-  /** Tracks progress until the lab is complete or stopped. */
-  private async track(open: OpenLab, signal: AbortSignal): Promise<void> {
-    const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
-    const shouldStop = (run: Run) => {
-      const current = this.labEnv.activeLab();
-      this.publish(current);
-      return (
-        this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run)
-      );
-    };
-    try {
-      await tracker.until(shouldStop, signal);
-    } catch (error) {
-      // `lab test` removes its journal together with the lab.
-      if (this.labEnv.activeLab()?.journal === open.journal.path) throw error;
-    } finally {
-      tracker.close();
-    }
   }
 
   private publish(current: ActiveLab | undefined): void {
@@ -199,7 +174,8 @@ export class LabServer {
 }
 
 const replayRun = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.read());
-const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab.spec.steps.length;
+const isDone = (open: OpenLab): boolean =>
+  replayRun(open).step === open.found.lab.spec.steps.length;
 
 /**
  * Returns the lab's view. It is cached because it is needed after every check, and the journal

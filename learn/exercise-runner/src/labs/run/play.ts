@@ -101,44 +101,40 @@ async function runSteps(
     );
   };
 
-  try {
-    for (const [i, step] of lab.spec.steps.entries()) {
-      const { name, solution, record, claims } = step;
-      const isDone = (run: Run) => run.step > i;
-      const stepFinished = new AbortController();
-      const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
-      try {
-        await waitForFirstPoll(tracker, clock, signal);
-        await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
-        if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
+  for (const [i, step] of lab.spec.steps.entries()) {
+    const { name, solution, record, claims } = step;
+    const isDone = (run: Run) => run.step > i;
+    const stepFinished = new AbortController();
+    const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
+    try {
+      await waitForFirstPoll(tracker, clock, signal);
+      await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
+      if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
 
-        await (solution === undefined
-          ? player.play(step, sections[i]!, readingMs)
-          : runScript(name, solution));
-        // The step's measurements may still be running after its last command.
-        await Promise.race([watching, sleep(clock, limitMs, signal)]);
-      } finally {
-        stepFinished.abort();
-        await watching;
-      }
-
-      if (!isDone(tracker.run)) {
-        const unrecorded = record
-          .map((one) => one.name)
-          .filter((one) => !(one in tracker.run.recorded));
-        const recorded =
-          unrecorded.length > 0
-            ? `. It did not record ${unrecorded.join(", ")}, only ${JSON.stringify(tracker.run.recorded)}`
-            : "";
-        return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
-      }
-
-      falseClaims.push(...(await findFalseClaims(labEnv, lab, claims, tracker.run, signal)));
+      await (solution === undefined
+        ? player.play(step, sections[i]!, readingMs)
+        : runScript(name, solution));
+      // The step's measurements may still be running after its last command.
+      await Promise.race([watching, sleep(clock, limitMs, signal)]);
+    } finally {
+      stepFinished.abort();
+      await watching;
     }
-    return falseClaims.length > 0 ? falseClaims.join("\n") : undefined;
-  } finally {
-    tracker.close();
+
+    if (!isDone(tracker.run)) {
+      const unrecorded = record
+        .map((one) => one.name)
+        .filter((one) => !(one in tracker.run.recorded));
+      const recorded =
+        unrecorded.length > 0
+          ? `. It did not record ${unrecorded.join(", ")}, only ${JSON.stringify(tracker.run.recorded)}`
+          : "";
+      return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
+    }
+
+    falseClaims.push(...(await findFalseClaims(labEnv, lab, claims, tracker.run, signal)));
   }
+  return falseClaims.length > 0 ? falseClaims.join("\n") : undefined;
 }
 
 /** Resolves to a description of each claim that doesn't become true. */
@@ -180,7 +176,7 @@ async function waitForFirstPoll(
   signal: AbortSignal,
 ): Promise<void> {
   const polling = { timeoutMs: FIRST_POLL_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal };
-  await waitFor(clock, polling, () => tracker.hasStarted);
+  await waitFor(clock, polling, () => tracker.report?.hasStarted);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */

@@ -2,15 +2,15 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { type Lab, nextLab, type Run } from "@flotilla/exercises/labs";
 import { HostLoad } from "@flotilla/process";
+import type { HostLabEnvironment } from "../host/host-environment.ts";
 import type { FoundLab } from "../lab/catalog.ts";
-import type { LabEnvironment } from "../lab/environment.ts";
 import { getProgress } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import type { Screen } from "../screen/screen.ts";
 import { ProgressTracker } from "./progress-tracker.ts";
 
 export interface WatchDeps {
-  labEnv: LabEnvironment;
+  labEnv: HostLabEnvironment;
   screen: Screen;
   /** The learner's input, or undefined if not interactive. */
   input: Readable | undefined;
@@ -55,7 +55,9 @@ export async function watch(
     shown = run;
     const last = lab.spec.steps.length;
 
-    for (let step = before?.step ?? run.step; step < run.step; step++) {
+    const firstUnshown = before?.step ?? labEnv.shownStep(journal.path);
+    if (before?.step !== run.step) labEnv.setShownStep(journal.path, run.step);
+    for (let step = firstUnshown; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
       if (summary.isBusy && lab.spec.steps[step]?.probes.length) {
@@ -93,7 +95,6 @@ export async function watch(
   } finally {
     load.stop();
     lineReader?.close();
-    tracker.close();
   }
 }
 

@@ -25,7 +25,7 @@ export interface Messages {
   missing: Record<Missing["kind"], string>;
   unobserved: (what: string) => string;
   busy: (load: LoadSummary) => string;
-  measured: string;
+  observerFailed: (log: string) => string;
   stopped: string;
   nothingToStop: string;
   written: (file: string) => string;
@@ -38,7 +38,7 @@ export interface Messages {
   noLab: (query: string) => string;
   noneRunning: string;
   stillPreparing: string;
-  subPathError: string;
+  incomplete: string;
   needsNodes: (controlPlanes: number, workers: number) => string;
   needsRealNodes: string;
   drillRunning: string;
@@ -57,8 +57,9 @@ export const MESSAGES: Record<Language, Messages> = {
     namespace: (name) =>
       `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
     secondTerminal:
-      "Open a second terminal for your commands. This one tracks your progress until you press Ctrl-C.",
-    watchAgain: "The lab is still running. Continue with `flotilla lab status --watch`.",
+      "Open a second terminal for your commands. This one shows your progress. To work here instead, press Ctrl-C.",
+    watchAgain:
+      "The lab is still running. `flotilla lab status` shows your progress, and `flotilla lab answer NAME=VALUE` answers a question.",
     step: (number, of) => `Step ${number} of ${of}`,
     askHint: "(Type ? and Enter for a hint.)",
     noHints: "There are no more hints for this step.",
@@ -84,8 +85,7 @@ export const MESSAGES: Record<Language, Messages> = {
       `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
     busy: (load) =>
       `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
-    measured:
-      "This step takes measurements while you work. Keep `flotilla lab status --watch` open in a second terminal.",
+    observerFailed: (log) => `can't track your progress, because the lab's observer failed: ${log}`,
     stopped: "Lab stopped. The cluster has been restored to its previous state.",
     nothingToStop: "No lab is running.",
     written: (file) => `Your results are in ${file}. Give this file to your teacher.`,
@@ -123,7 +123,7 @@ export const MESSAGES: Record<Language, Messages> = {
     noLab: (query) => `lab "${query}" not found; list labs with: flotilla lab ls`,
     noneRunning: "no lab is running; choose one with: flotilla lab ls",
     stillPreparing: "the lab is still being prepared",
-    subPathError: "lab setup didn't complete; restart the lab with: flotilla lab reset",
+    incomplete: "the lab isn't set up completely; restart it with: flotilla lab reset",
     needsNodes: (controlPlanes, workers) =>
       `this lab needs ${controlPlanes} control plane nodes and ${workers} worker nodes; create a cluster with: ${upWith(controlPlanes, workers)}`,
     needsRealNodes: "this lab needs real nodes; start a local cluster with: npm start",
@@ -141,8 +141,9 @@ export const MESSAGES: Record<Language, Messages> = {
     namespace: (name) =>
       `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
     secondTerminal:
-      "Abre otra terminal para tus comandos. Esta sigue tu progreso hasta que pulses Ctrl-C.",
-    watchAgain: "Continúa con `flotilla lab status --watch`. La práctica se queda como está.",
+      "Abre otra terminal para tus comandos. Esta muestra tu progreso. Si prefieres trabajar aquí, pulsa Ctrl-C.",
+    watchAgain:
+      "La práctica sigue en marcha. `flotilla lab status` muestra tu progreso, y `flotilla lab answer NOMBRE=VALOR` responde a una pregunta.",
     step: (number, of) => `Paso ${number} de ${of}`,
     askHint: "(Escribe ? y pulsa Intro para ver una pista.)",
     noHints: "No hay más pistas para este paso.",
@@ -170,8 +171,8 @@ export const MESSAGES: Record<Language, Messages> = {
       `No se puede ver si este paso está hecho, porque el clúster no ha respondido (${what}). Inténtalo de nuevo o mira \`flotilla status\`.`,
     busy: ({ cores, perCore, peakPerCore, lateMs }) =>
       `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(lateMs)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
-    measured:
-      "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab status --watch` en otra terminal.",
+    observerFailed: (log) =>
+      `no se puede seguir tu progreso, porque falló el observador de la práctica: ${log}`,
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",
     written: (file) =>
@@ -219,7 +220,7 @@ export const MESSAGES: Record<Language, Messages> = {
     noLab: (query) => `no existe la práctica "${query}"; míralas con: flotilla lab ls`,
     noneRunning: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
     stillPreparing: "la práctica aún se está preparando",
-    subPathError: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
+    incomplete: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
     needsNodes: (controlPlanes, workers) =>
       `esta práctica necesita ${controlPlanes} nodos del plano de control y ${workers} workers; crea un clúster con: ${upWith(controlPlanes, workers)}`,
     needsRealNodes: "esta práctica necesita nodos reales; arranca un clúster local con: npm start",
