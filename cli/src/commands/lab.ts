@@ -66,9 +66,9 @@ export function labCommands(program: Command, context: Context): void {
     if (name === "test") {
       command.option(
         "--timeout <seconds>",
-        "timeout for each step after its solution has run",
+        "timeout for each step after its last command",
         count(1, 86_400),
-        120,
+        300,
       );
       command.option(
         "--record",

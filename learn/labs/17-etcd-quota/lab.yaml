@@ -34,13 +34,13 @@ spec:
         - {name: size, value: double(output) / 1000000.0}
       ask:
         - {name: size, is: recorded.size, within: 1, unit: megabytes}
-      solution: answer size="$(flotilla etcdctl endpoint status | head -1 | cut -d, -f4)"
+      answers:
+        size: flotilla etcdctl endpoint status | head -1 | cut -d, -f4
 
     - name: predict
       predict:
         - {name: writes, is: recorded.writes, within: 4}
         - {name: site, is: recorded.site}
-      solution: answer writes=20 site=yes
 
     - name: fill
       probes: [{name: site, everyMs: 200, http: {service: $app}}]
@@ -52,8 +52,6 @@ spec:
       record:
         - {name: writes, value: int(output)}
         - {name: site, value: probe.site.silence < 3.0, when: now > at.writes + 5.0}
-      solution: |
-        for i in $(seq 60); do kubectl annotate configmap $app try=$i --overwrite || break; done
       claims:
         - says: Running pods don't need etcd
           run: |
@@ -66,9 +64,7 @@ spec:
       record:
         - {name: deleted, value: "true", when: "!configmaps.exists(c, c.metadata.name == my.app)"}
         - {name: helps, value: probe.writes.ok > 0, when: now > at.deleted + 3.0}
-      solution: |
-        answer helps=yes
-        kubectl delete configmap $app
+      mayFail: [create configmap try]
       claims:
         - says: The deletion only adds a marker
           run: |
@@ -81,12 +77,10 @@ spec:
         - {name: compacted, value: double(output) / 1000000.0, when: double(output) / 1000000.0 < recorded.full - 10.0}
       ask:
         - {name: alarm, is: "'NOSPACE'"}
-      solution: |
-        sleep 2
-        revision="$(flotilla etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
-        flotilla etcdctl compaction "$revision"
-        flotilla etcdctl defrag
-        answer alarm="$(flotilla etcdctl alarm list | sed 's/.*alarm:\([A-Z]*\).*/\1/')"
+      blanks:
+        REVISION: echo "$printed" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p'
+      answers:
+        alarm: flotilla etcdctl alarm list | sed 's/.*alarm:\([A-Z]*\).*/\1/' | head -1
       claims:
         - says: still rejects writes because an alarm is active
           run: kubectl create configmap try 2>&1 | grep -q 'database space exceeded'
@@ -96,7 +90,6 @@ spec:
       record:
         - {name: works, value: "true", when: probe.writes.ok > 0}
         - {name: outage, value: at.works - at.writes}
-      solution: flotilla etcdctl alarm disarm
       claims:
         - says: Flotilla's `/health?exclude=NOSPACE`
           run: kubectl get pods -n kube-system -l component=etcd -o yaml | grep -q '/health?exclude=NOSPACE'

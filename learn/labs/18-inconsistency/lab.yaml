@@ -77,10 +77,9 @@ spec:
       ask:
         - {name: healthy, is: "3"}
         - {name: answers, is: "2"}
-      solution: |
-        kubectl exec etcd-0 -- etcdctl endpoint health --cluster
-        answer healthy=3
-        answer answers="$(for i in 0 1 2; do kubectl exec etcd-$i -- etcdctl get stock --print-value-only; done | sort -u | wc -l)"
+      answers:
+        healthy: echo "$printed" | grep -c 'is healthy'
+        answers: for i in 0 1 2; do kubectl exec etcd-$i -- etcdctl get stock --print-value-only; done | sort -u | wc -l
       claims:
         - says: All three are "healthy"
           run: |
@@ -94,10 +93,11 @@ spec:
           when: output.contains('etcd-0') && output.contains('etcd-1') && output.contains('etcd-2')
       ask:
         - {name: liar, is: my.liar}
-      solution: |
-        hashes="$(kubectl exec etcd-0 -- etcdctl endpoint hashkv --cluster)"
-        odd="$(echo "$hashes" | cut -d' ' -f2 | sort | uniq -u)"
-        answer liar="$(echo "$hashes" | sed -n "s/^http:..\(etcd-.\).* $odd$/\1/p")"
+      answers:
+        liar: |
+          hashes="$(kubectl exec etcd-0 -- etcdctl endpoint hashkv --cluster)"
+          odd="$(echo "$hashes" | cut -d' ' -f2 | sort | uniq -u)"
+          echo "$hashes" | sed -n "s/^http:..\(etcd-.\).* $odd$/\1/p"
 
     - name: write
       predict:
@@ -109,9 +109,6 @@ spec:
         fi
       record:
         - {name: heals, value: output == '1', when: output != ''}
-      solution: |
-        answer heals=no
-        kubectl exec etcd-0 -- etcdctl put sale today
       claims:
         - says: applies each new entry to data that was wrong before
           run: |
@@ -123,9 +120,9 @@ spec:
           test etcd-$i = $liar || { kubectl exec etcd-$i -- etcdctl member list; break; }
         done
       done: "output.contains('started') && !output.contains(my.liar)"
-      solution: |
-        for i in 0 1 2; do test etcd-$i = $liar || honest=etcd-$i; done
-        kubectl exec $honest -- etcdctl member remove "$(kubectl exec $honest -- etcdctl member list | sed -n "s/, started, $liar.*//p")"
+      blanks:
+        MEMBER: &intact if [ $liar = etcd-0 ]; then echo etcd-1; else echo etcd-0; fi
+        ID: echo "$printed" | sed -n "s/, started, $liar.*//p"
 
     - name: replace
       # How many members have which hash.
@@ -135,10 +132,10 @@ spec:
         done | cut -d' ' -f2 | sort | uniq -c | sed 's/^ *//'
       record:
         - {name: hash, value: "output.replace('3 ', '')", when: "output.startsWith('3 ') && pods.ready() == 3"}
-      solution: |
-        for i in 0 1 2; do test etcd-$i = $liar || honest=etcd-$i; done
-        kubectl exec $honest -- etcdctl member add $liar --peer-urls=http://$liar.etcd:2380
-        kubectl delete pod $liar
+      blanks:
+        MEMBER: *intact
+      waitBefore:
+        hashkv: kubectl wait pod $liar --for=condition=Ready --timeout=5s
       claims:
         - says: Flotilla's etcd has neither check
           run: |

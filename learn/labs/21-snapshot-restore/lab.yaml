@@ -67,7 +67,6 @@ spec:
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'etcd').map(c, c.node).join(' ')"}
       done: output.endsWith('backup.db')
-      solution: flotilla ssh cp1 etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key snapshot save /opt/lab-etcd/backup.db
 
     - name: work
       command: |
@@ -75,9 +74,6 @@ spec:
         kubectl get pod $app -o jsonpath='{.status.podIP}' | tee address
       record:
         - {name: address, value: output, when: "output != ''"}
-      solution: |
-        kubectl run $app --image=lab/web:v1
-        for i in $(seq 1000); do echo '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "order-'$i'"}}'; done | kubectl create -f - >/dev/null
 
     - name: restore
       # What etcd, the API server's cache and the node know about the pod.
@@ -93,9 +89,14 @@ spec:
         - {name: restored, value: "true", when: "output.contains('NotFound')", compare: exact}
         - {name: cached, value: "output.contains('cached')", when: "now > at.restored + 20.0 && output.contains('NotFound')", compare: exact}
         - {name: running, value: "output.contains('running')", compare: exact}
-      solution: |
-        answer stops=yes
-        for node in $(cat planes); do flotilla ssh cp1 cat /opt/lab-etcd/backup.db | flotilla ssh $node /opt/lab-etcd/restore; done
+      ask:
+        - {name: responds, is: recorded.running}
+      waitBefore:
+        kubectl get pod: kubectl get pod $app --request-timeout=3s 2>&1 | grep -q NotFound
+      mayFail: [kubectl get pod]
+      answers:
+        responds: |
+          if echo "$printed" | grep -q '^v1 '; then echo yes; else echo no; fi
       claims:
         - says: The API server's cache still has it
           run: |
@@ -107,7 +108,4 @@ spec:
         - {name: relisted, value: "true", when: "output.contains('forgotten')", compare: exact}
         - {name: stopped, value: "true", when: "output.contains('stopped')", compare: exact}
         - {name: seconds, value: at.stopped - at.relisted}
-      solution: |
-        for node in $(cat planes); do
-          flotilla ssh cp1 cat /opt/lab-etcd/backup.db | flotilla ssh $node /opt/lab-etcd/restore --bump-revision=1000000 --mark-compacted
-        done
+      mayFail: [kubectl get, curl]

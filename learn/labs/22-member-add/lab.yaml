@@ -85,7 +85,6 @@ spec:
     - name: predict
       predict:
         - {name: works, is: recorded.worked}
-      solution: answer works=yes
 
     - name: typo
       # The port of the member that has never run.
@@ -95,7 +94,7 @@ spec:
       record:
         - {name: port, value: output, when: output != ''}
         - {name: worked, value: "pods.named('etcd').is('Ready')", when: now > at.port + 8.0}
-      solution: kubectl exec etcd -- etcdctl member add $member --peer-urls=http://$member:2830
+      mayFail: [get stock]
       claims:
         - says: Even reads fail
           run: |
@@ -104,15 +103,16 @@ spec:
     - name: undo
       ask:
         - {name: majority, is: "2"}
-      solution: answer majority=2
+      blanks:
+        ID: echo "$printedBefore" | sed -n 's/^Member *\([0-9a-f]*\) added.*/\1/p'
+      mayFail: [member remove]
+      answers:
+        majority: echo 2
 
     - name: join
       record:
         - {name: joined, value: "true", when: "pods.named('etcd').is('Ready') && pods.filter(p, p.metadata.name != 'etcd').ready() == 1"}
         - {name: outage, value: at.joined - at.port}
-      solution: |
-        kubectl set env deployment/$member PORT=2830
-        kubectl scale deployment/$member --replicas=1
       claims:
         - says: etcd can also be restarted with `--force-new-cluster`
           run: kubectl exec etcd -- etcd --help 2>&1 | grep -q -e --force-new-cluster
@@ -120,9 +120,8 @@ spec:
     - name: remove
       command: kubectl exec etcd -- etcdctl member list
       done: "!output.contains(my.member) && output.contains('etcd') && pods.named('etcd').is('Ready') && pods.alive().size() == 1"
-      solution: |
-        kubectl exec etcd -- etcdctl member remove "$(kubectl exec etcd -- etcdctl member list | sed -n "s/, started, $member.*//p")"
-        kubectl scale deployment/$member --replicas=0
+      blanks:
+        ID: echo "$printed" | sed -n "s/, started, $member.*//p"
 
     - name: learner
       predict:
@@ -131,9 +130,6 @@ spec:
       record:
         - {name: learnerPort, value: output, when: output != ''}
         - {name: workedAgain, value: "pods.named('etcd').is('Ready')", when: now > at.learnerPort + 8.0}
-      solution: |
-        answer again=yes
-        kubectl exec etcd -- etcdctl member add $member --learner --peer-urls=http://$member:2830
       claims:
         - says: A learner doesn't count toward quorum
           run: |
@@ -142,4 +138,5 @@ spec:
     - name: data
       ask:
         - {name: stock, is: my.stock}
-      solution: answer stock="$(kubectl exec etcd -- etcdctl get stock --print-value-only)"
+      answers:
+        stock: kubectl exec etcd -- etcdctl get stock --print-value-only

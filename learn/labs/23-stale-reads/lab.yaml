@@ -105,12 +105,9 @@ spec:
       ask:
         - {name: node, is: recorded.node}
         - {name: behind, is: recorded.behind}
-      solution: |
-        answer node="$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
-        for node in cp1 cp2 cp3; do
-          echo "$(flotilla ssh $node kubectl --kubeconfig=/etc/kubernetes/admin.conf --server=https://127.0.0.1:6443 get --raw '/api/v1/namespaces?resourceVersion=0' | grep -o 'resourceVersion":"[0-9]*' | head -n 1) $node"
-        done | sort -t '"' -k 3n >revisions
-        answer behind="$(head -n 1 revisions | cut -d ' ' -f 2)"
+      answers:
+        node: kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}'
+        behind: echo "$printed" | tail -n 6 | paste - - | sort -t '"' -k 3n | head -n 1 | cut -f 1
       claims:
         - says: still reports that it is ready
           run: kubectl wait pod "kube-apiserver-$behind" -n kube-system --for=condition=Ready --timeout=30s
@@ -122,9 +119,6 @@ spec:
       record:
         - {name: other, value: pods.named(my.shop + '-0').spec.nodeName, when: pods.named(my.shop + '-0').metadata.uid != recorded.uid}
         - {name: moved, value: "true", when: output == recorded.other && recorded.other != recorded.node}
-      solution: |
-        kubectl cordon "$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
-        kubectl delete pod $shop-0
 
     - name: restart
       predict:
@@ -137,9 +131,6 @@ spec:
         - {name: again, value: "true", when: int(output) > 0}
         - {name: after, value: at.again - at.restarted}
         - {name: twice, value: int(output), when: now > at.again + 10.0}
-      solution: |
-        answer both=no
-        flotilla restart "kubelet@$(cat worker)"
       claims:
         - says: it shows a single {{shop}}-0
           run: |
@@ -152,10 +143,8 @@ spec:
         - {name: refused, value: output, when: output != ''}
       ask:
         - {name: refused, is: recorded.refused}
-      solution: |
-        kubectl exec etcd -- etcdctl put shop/fence yes
-        until kubectl exec etcd -- etcdctl get invoice/ --prefix | grep -q refused; do sleep 1; done
-        answer refused="$(cat worker)"
+      answers:
+        refused: echo "$printed" | grep -B 1 -m 1 refused | sed -n 's/^invoice.*\///p'
       claims:
         - says: has been the owner before, and can't become it again
           run: |
@@ -165,4 +154,3 @@ spec:
       command: *writers
       record:
         - {name: alone, value: "true", when: output == recorded.other}
-      solution: flotilla up --kubelet-flag feature-gates=WatchListClient=true

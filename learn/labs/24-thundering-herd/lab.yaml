@@ -102,7 +102,6 @@ spec:
       record:
         - {name: node, value: "components.filter(c, c.component == 'kube-apiserver')[0].node"}
         - {name: restarts, value: "components.filter(c, c.component == 'kube-apiserver')[0].restarts"}
-      solution: answer lists=0 reads=5
 
     - name: restart
       # How often the shepherds have listed the flock since the server's start, how often it was read from etcd, and how many
@@ -119,7 +118,11 @@ spec:
         - {name: lists, value: "int(output.split(' ')[0])"}
         - {name: etcdLists, value: "int(output.split(' ')[1])"}
         - {name: megabytes, value: recorded.lists * 3}
-      solution: flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"
+      ask:
+        - {name: listed, is: recorded.lists > 0}
+      answers:
+        listed: |
+          if echo "$printed" | grep -q LIST; then echo yes; else echo no; fi
       claims:
         - says: shepherds listed all sheep again
           run: |
@@ -137,7 +140,6 @@ spec:
             deployments.named('shepherd').spec.template.spec.containers[0].env.exists(e, e.name == 'KIND' && e.value == 'careful') &&
             pods.size() == my.shepherds && pods.ready() == my.shepherds && output.endsWith(' ' + string(my.shepherds))
         - {name: restartsNow, value: "components.filter(c, c.component == 'kube-apiserver' && c.node == recorded.node)[0].restarts"}
-      solution: kubectl set env deployment/shepherd KIND=careful
 
     - name: again
       predict:
@@ -147,9 +149,6 @@ spec:
         - {name: killedAgain, value: "true", when: "components.exists(c, c.component == 'kube-apiserver' && c.node == recorded.node && c.restarts > recorded.restartsNow)"}
         - {name: backAgain, value: "true", when: "now > at.killedAgain + 5.0 && output.endsWith(' ' + string(my.shepherds))"}
         - {name: listsAgain, value: "int(output.split(' ')[0])"}
-      solution: |
-        answer again=$shepherds
-        flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"
       claims:
         - says: even a careful client has to relist
           run: |

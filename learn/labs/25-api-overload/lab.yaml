@@ -130,7 +130,6 @@ spec:
       predict:
         - {name: team, is: recorded.lockedAfter, within: 10, unit: seconds}
         - {name: site, is: recorded.darkAfter, within: 15, unit: seconds}
-      solution: answer team=5 site=5
 
     - name: rollout
       probes: [{name: site, everyMs: 200, http: {service: $shop}}]
@@ -144,7 +143,7 @@ spec:
         - {name: lockedAfter, value: at.locked - at.agents, compare: 15}
         - {name: silence, value: probe.site.silence, when: probe.site.silence > 2.0}
         - {name: darkAfter, value: at.silence - recorded.silence - at.agents, compare: 15}
-      solution: kubectl --as=ops scale deployment/telemetry --replicas=$agents
+      mayFail: [get deployments, curl]
       claims:
         - says: The shop was only down after
           run: |
@@ -153,8 +152,9 @@ spec:
     - name: queue
       ask:
         - {name: level, is: "'lab-team'"}
-      solution: |
-        answer level="$(kubectl get flowschema lab-team -o jsonpath='{.spec.priorityLevelConfiguration.name}')"
+      mayFail: [--replicas=0]
+      answers:
+        level: echo "$printed" | awk '$1 == "lab-team" { print $2; exit }'
       claims:
         - says: Its user is in the group `kubeadm:cluster-admins`
           run: kubectl auth whoami | grep -q kubeadm:cluster-admins
@@ -166,15 +166,12 @@ spec:
       record:
         - {name: entered, value: "deployments.named('telemetry').status.readyReplicas", when: output == 'yes'}
         - {name: lockedFor, value: at.entered - at.locked}
-      solution: |
-        kubectl patch flowschema lab-emergency --type=merge -p '{"spec":{"matchingPrecedence":500}}'
 
     - name: end
       probes: [{name: site, everyMs: 200, http: {service: $shop}}]
       record:
         - {name: again, value: "true", when: "deployments.named('telemetry').spec.replicas == 0 && probe.site.ok > 0"}
         - {name: outage, value: at.again - at.silence + recorded.silence}
-      solution: kubectl --as=ops scale deployment/telemetry --replicas=0
 
     - name: isolate
       probes: [{name: site, everyMs: 200, http: {service: $shop}}]
@@ -183,26 +180,6 @@ spec:
         # Longer than the shop's cache lasts.
         - {name: holds, value: probe.site.silence < 2.0, when: now > at.rolledOut + 40.0, compare: exact}
       done: probe.site.silence < 2.0
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: flowcontrol.apiserver.k8s.io/v1
-        kind: PriorityLevelConfiguration
-        metadata: {name: lab-telemetry}
-        spec:
-          type: Limited
-          limited: {nominalConcurrencyShares: 1, borrowingLimitPercent: 0, limitResponse: {type: Reject}}
-        ---
-        apiVersion: flowcontrol.apiserver.k8s.io/v1
-        kind: FlowSchema
-        metadata: {name: lab-telemetry}
-        spec:
-          priorityLevelConfiguration: {name: lab-telemetry}
-          matchingPrecedence: 900
-          rules:
-          - subjects: [{kind: ServiceAccount, serviceAccount: {namespace: lab-api-overload, name: telemetry}}]
-            resourceRules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"]}]
-        EOF
-        kubectl scale deployment/telemetry --replicas=$agents
       claims:
         - says: most of their requests are rejected
           run: |

@@ -18,9 +18,6 @@ spec:
       command: flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get nodes --no-headers 2>/dev/null | grep -c ' Ready ' || true
       record:
         - {name: nodes, value: int(output), when: "output != '' && output != '0'"}
-      solution: |
-        answer nodes=1
-        flotilla hosts enter berlin flotilla init
       claims:
         - says: Their manifests are in `/etc/kubernetes/manifests` on berlin
           run: flotilla hosts enter berlin test -f /etc/kubernetes/manifests/kube-apiserver.yaml
@@ -35,9 +32,16 @@ spec:
       record:
         - {name: joined, value: my.worker, when: "output.contains(' Ready ')"}
         - {name: pods, value: "int(output.split('\\n')[1])", when: now > at.joined + 20.0}
-      solution: |
-        answer pods=3
-        flotilla hosts enter $worker $(flotilla hosts enter berlin flotilla token create --print-join-command)
+      ask:
+        - {name: count, is: recorded.pods}
+      blanks:
+        JOIN: echo "$printedBefore" | tr -d '\\\n' | grep -o 'flotilla join .*sha256:[0-9a-f]*'
+      waitBefore:
+        get pods: |
+          flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get pods -A -o wide | grep -q "Running .* $worker"
+          sleep 10
+      answers:
+        count: echo "$printed" | grep -c "Running .* $worker"
       claims:
         - says: "`kube-proxy` for Services, and `pod-network` for routing"
           run: |
@@ -55,12 +59,6 @@ spec:
         - {name: cut, value: my.worker, when: output.contains('packet')}
         - {name: seconds, value: int(now - at.cut), when: output.contains('NotReady')}
         - {name: healed, value: int(now - at.cut), when: "!output.contains('NotReady')"}
-      solution: |
-        answer seconds=45
-        flotilla hosts enter berlin flotilla chaos inject partition berlin $worker --for 90s
-        ready() { flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf wait node/$worker --for=condition=Ready=$1 --timeout=5m; }
-        ready Unknown
-        ready True
       claims:
         - says: the grace period is 50 s from the last heartbeat
           run: |

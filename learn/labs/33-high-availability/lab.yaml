@@ -17,7 +17,7 @@ spec:
     flotilla up --name ha-lab --blank --control-planes 3 --workers 0 --runtime process
   cleanUp: |
     if [ -e ha-created ]; then flotilla down --name ha-lab; fi
-    rm -f ha-created ha-join
+    rm -f ha-created
   steps:
     - name: init
       command: flotilla ssh --name ha-lab cp1 kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=3s get nodes --no-headers 2>/dev/null
@@ -25,9 +25,6 @@ spec:
         - {name: ready, is: recorded.ready}
       record:
         - {name: ready, value: "!output.contains('NotReady')", when: "output.contains('control-plane')"}
-      solution: |
-        answer ready=no
-        flotilla ssh --name ha-lab cp1 'kubeadm init --control-plane-endpoint $(ip route show default | cut -d" " -f3):6443 --upload-certs > /root/init.log'
       claims:
         - says: The node is `NotReady`
           run: |
@@ -39,7 +36,6 @@ spec:
     - name: network
       command: flotilla ssh --name ha-lab cp1 kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=3s get nodes --no-headers 2>/dev/null
       done: "output.contains(' Ready ')"
-      solution: flotilla ssh --name ha-lab cp1 kubectl --kubeconfig=/etc/kubernetes/admin.conf apply -f /run/flotilla/node/pod-network.yaml
       claims:
         - says: wrote a CNI configuration to `/etc/cni/net.d`
           run: flotilla ssh --name ha-lab cp1 'ls /etc/cni/net.d' | grep -q conf
@@ -49,22 +45,22 @@ spec:
       done: int(output) >= 2
       ask:
         - {name: tolerated, is: "0"}
-      solution: |
-        answer tolerated=0
-        key=$(flotilla ssh --name ha-lab cp1 kubeadm init phase upload-certs --upload-certs | tail -n 1)
-        echo "$(flotilla ssh --name ha-lab cp1 kubeadm token create --print-join-command) --control-plane --certificate-key $key" > ha-join
-        flotilla ssh --name ha-lab cp2 "$(cat ha-join)"
+      blanks:
+        JOIN: &join echo "$printedBefore" | tr -d '\\\n' | grep -o 'kubeadm join .* --certificate-key [0-9a-f]*'
+      answers:
+        tolerated: echo 0
       claims:
         - says: stored them in the Secret `kubeadm-certs`
           run: flotilla ssh --name ha-lab cp1 kubectl --kubeconfig=/etc/kubernetes/admin.conf get secret kubeadm-certs -n kube-system
         - says: "`init` has printed two `kubeadm join` commands"
           run: |
-            [ $(flotilla ssh --name ha-lab cp1 cat /root/init.log | grep -c 'kubeadm join') = 2 ]
+            [ $(echo "$printedBefore" | grep -c 'kubeadm join') = 2 ]
 
     - name: third
       command: flotilla ssh --name ha-lab cp1 kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=3s get nodes --no-headers 2>/dev/null | grep -c ' Ready .*control-plane'
       done: output == '3'
-      solution: flotilla ssh --name ha-lab cp3 "$(cat ha-join)"
+      blanks:
+        JOIN: *join
       claims:
         - says: Now etcd has three members
           run: |
@@ -76,10 +72,3 @@ spec:
         - {name: works, is: recorded.works}
       record:
         - {name: works, value: "true", when: "output.contains('survivor')"}
-      solution: |
-        answer works=yes
-        flotilla kill --name ha-lab cp1
-        for attempt in $(seq 30); do
-          flotilla ssh --name ha-lab cp2 kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=3s create configmap survivor && break
-          sleep 1
-        done

@@ -26,11 +26,8 @@ spec:
         - {name: address, value: services.named(my.app).spec.clusterIP}
       ask:
         - {name: device, is: "'services0'"}
-      solution: |
-        kubectl exec client -- nslookup $app.$namespace.svc.cluster.local
-        kubectl exec client -- ip route
-        flotilla ssh worker1 ip route
-        answer device=services0
+      answers:
+        device: flotilla ssh worker1 ip route get $address | sed -n 's/.* dev \([a-z0-9]*\).*/\1/p'
       claims:
         - says: the node routes all cluster IPs to `services0`
           run: flotilla ssh worker1 ip route get $address | grep -q 'dev services0'
@@ -42,9 +39,7 @@ spec:
       record:
         - {name: paused, value: "true", when: "components.exists(c, c.component == 'kube-proxy' && c.node == 'worker1' && c.state == 'paused')"}
         - {name: relayed, value: output == 'yes', when: now > at.paused + 6.0}
-      solution: |
-        answer relayed=no
-        flotilla pause kube-proxy@worker1
+      mayFail: [wget]
       claims:
         - says: so the connection hung
           run: |
@@ -57,10 +52,8 @@ spec:
       done: output == 'yes'
       ask:
         - {name: replies, is: "'pod'"}
-      solution: |
-        answer replies=pod
-        flotilla resume kube-proxy@worker1
-        flotilla up --proxy-mode nftables
+      answers:
+        replies: echo pod
       claims:
         - says: rewrite the destination to its address
           run: |
@@ -77,9 +70,6 @@ spec:
         - {name: pausedAgain, value: "true", when: "components.exists(c, c.component == 'kube-proxy' && c.node == 'worker1' && c.state == 'paused')"}
         - {name: translated, value: output == 'yes', when: now > at.pausedAgain + 3.0}
         - {name: oldPods, value: "pods.filter(p, p.metadata.name != 'client').map(p, p.metadata.name)"}
-      solution: |
-        answer translated=yes
-        flotilla pause kube-proxy@worker1
       claims:
         - says: no packet passes through it
           run: |
@@ -92,9 +82,7 @@ spec:
       record:
         - {name: replaced, value: "true", when: "pods.ready() == 3 && pods.all(p, !(p.metadata.name in recorded.oldPods))"}
         - {name: stale, value: output == 'yes', when: now > at.replaced + 6.0}
-      solution: |
-        answer stale=no
-        kubectl delete pods -l app=$app
+      mayFail: [wget]
       claims:
         - says: still have the old ones
           run: |

@@ -26,9 +26,9 @@ spec:
       done: output.startsWith('v1 ')
       ask:
         - {name: status, is: "404"}
-      solution: |
-        answer status=404
-        kubectl create ingress web --rule="$site.example.com/*=stable:80"
+      mayFail: [other.example.com]
+      answers:
+        status: echo "$printed" | sed -n 's/.*HTTP.1.1 \([0-9]*\).*/\1/p'
       claims:
         - says: the proxy chose by their `Host` header
           run: |
@@ -37,15 +37,6 @@ spec:
     - name: gateway
       command: kubectl get gateway web -o 'jsonpath={.status.conditions[?(@.type=="Programmed")].status}'
       done: output == 'True'
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: gateway.networking.k8s.io/v1
-        kind: Gateway
-        metadata: {name: web}
-        spec:
-          gatewayClassName: flotilla
-          listeners: [{name: http, port: 80, protocol: HTTP}]
-        EOF
       claims:
         - says: The Gateway has an address of its own
           run: kubectl get gateway web -o 'jsonpath={.status.addresses[0].value}' | grep -q .
@@ -61,20 +52,8 @@ spec:
         - {name: failing, value: int(output), when: int(output) > 0}
       ask:
         - {name: reason, is: "'BackendNotFound'"}
-      solution: |
-        answer failing=25 reason=BackendNotFound
-        kubectl apply -f - <<EOF
-        apiVersion: gateway.networking.k8s.io/v1
-        kind: HTTPRoute
-        metadata: {name: web}
-        spec:
-          parentRefs: [{name: web}]
-          hostnames: [$site.example.com]
-          rules:
-          - backendRefs:
-            - {name: stable, port: 80, weight: 75}
-            - {name: canari, port: 80, weight: 25}
-        EOF
+      answers:
+        reason: echo "$printed" | grep -B 2 'type. ResolvedRefs' | sed -n 's/.*reason. //p'
       claims:
         - says: doesn't give the missing backend's share to the other one
           run: |
@@ -87,19 +66,6 @@ spec:
         kubectl exec client -- sh -c "for i in \$(seq 100); do timeout 2 wget -qO- --header 'Host: $site.example.com' http://gateway-$namespace-web.kube-system/ 2>&1; done" | grep -c '^v2 '
       record:
         - {name: share, value: int(output), when: int(output) > 0}
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: gateway.networking.k8s.io/v1
-        kind: HTTPRoute
-        metadata: {name: web}
-        spec:
-          parentRefs: [{name: web}]
-          hostnames: [$site.example.com]
-          rules:
-          - backendRefs:
-            - {name: stable, port: 80, weight: 75}
-            - {name: canary, port: 80, weight: 25}
-        EOF
       claims:
         - says: Weights apply to each **request**
           run: |

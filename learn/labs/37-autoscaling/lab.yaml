@@ -37,20 +37,8 @@ spec:
       done: "horizontalpodautoscalers[0].status.conditions.exists(c, c.message.contains('missing request'))"
       ask:
         - {name: missing, is: "'request'"}
-      solution: |
-        answer missing=request
-        kubectl apply -f - <<EOF
-        apiVersion: autoscaling/v2
-        kind: HorizontalPodAutoscaler
-        metadata: {name: $app}
-        spec:
-          scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: $app}
-          maxReplicas: $most
-          metrics:
-          - type: Resource
-            resource: {name: cpu, target: {type: Utilization, averageUtilization: 50}}
-          behavior: {scaleDown: {stabilizationWindowSeconds: 20}}
-        EOF
+      answers:
+        missing: echo request
       claims:
         - says: The target stays `<unknown>`
           run: kubectl get hpa | grep -q '<unknown>/50%'
@@ -61,10 +49,6 @@ spec:
       record:
         - {name: loaded, value: "true", when: "deployments.named('load').spec.replicas > 0"}
         - {name: up, value: int(now - at.loaded), when: deployments.named(my.app).spec.replicas == my.most}
-      solution: |
-        answer up=40
-        kubectl set resources deployment $app --requests=cpu=10m
-        kubectl scale deployment load --replicas=1
       claims:
         - says: "`kubectl top pods` shows the same metrics"
           run: kubectl top pods | grep -q "^$app-"
@@ -75,9 +59,6 @@ spec:
       record:
         - {name: idle, value: "true", when: "deployments.named('load').spec.replicas == 0"}
         - {name: down, value: int(now - at.idle), when: deployments.named(my.app).spec.replicas == 1}
-      solution: |
-        answer down=50
-        kubectl scale deployment load --replicas=0
       claims:
         - says: within the **stabilization window**
           run: |

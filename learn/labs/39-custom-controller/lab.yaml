@@ -72,36 +72,6 @@ spec:
       record:
         - {name: stored, value: "true", when: output != ''}
         - {name: created, value: "deployments.exists(d, d.metadata.name == my.site)", when: now > at.stored + 2.0}
-      solution: |
-        answer created=no
-        kubectl apply -f - <<EOF
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: {name: websites.lab.example}
-        spec:
-          group: lab.example
-          scope: Namespaced
-          names: {kind: Website, plural: websites}
-          versions:
-          - name: v1
-            served: true
-            storage: true
-            schema:
-              openAPIV3Schema:
-                type: object
-                properties:
-                  spec:
-                    type: object
-                    required: [version]
-                    properties: {version: {type: string, enum: [v1, v2]}}
-        EOF
-        kubectl wait crd/websites.lab.example --for=condition=Established
-        kubectl apply -f - <<EOF
-        apiVersion: lab.example/v1
-        kind: Website
-        metadata: {name: $site}
-        spec: {version: v1}
-        EOF
       claims:
         - says: nothing else was created
           run: |
@@ -113,22 +83,16 @@ spec:
       done: pods.ready() == 1
       ask:
         - {name: error, is: "'Forbidden'"}
-      solution: |
-        answer error=Forbidden
-        kubectl get configmap controller -o jsonpath={.data.reconcile}
-        kubectl scale deployment controller --replicas=1
+      waitBefore:
+        kubectl logs: kubectl logs deployment/controller | grep -q .
+      answers:
+        error: echo "$printed" | sed -n 's/^Error from server (\([A-Za-z]*\)).*/\1/p' | head -1
       claims:
         - says: which nobody has given any permissions
           run: kubectl logs deployment/controller | grep -q '(Forbidden).*serviceaccount:lab-custom-controller:controller'
 
     - name: allow
       done: "deployments.named(my.site).spec.template.spec.containers[0].image == 'lab/web:v2'"
-      solution: |
-        kubectl patch website $site --type=merge -p '{"spec":{"version":"v2"}}'
-        kubectl create role read-websites --verb=list --resource=websites
-        kubectl create role write-deployments --verb=create,patch --resource=deployments
-        kubectl create rolebinding read-websites --role=read-websites --serviceaccount=$namespace:controller
-        kubectl create rolebinding write-deployments --role=write-deployments --serviceaccount=$namespace:controller
 
     - name: drift
       predict:
@@ -136,16 +100,9 @@ spec:
       record:
         - {name: uid, value: deployments.named(my.site).metadata.uid}
         - {name: returned, value: "true", when: deployments.named(my.site).metadata.uid != recorded.uid}
-      solution: |
-        answer returns=yes
-        kubectl delete deployment $site
 
     - name: collect
       predict:
         - {name: stays, is: recorded.stayed}
       record:
         - {name: stayed, value: "false", when: deployments.size() == 0}
-      solution: |
-        answer stays=no
-        kubectl delete deployment controller --cascade=foreground
-        kubectl delete website $site

@@ -23,26 +23,8 @@ spec:
       record:
         - {name: first, value: "configmaps.filter(c, c.metadata.name.startsWith('production-settings-'))[0].metadata.name", when: pods.ready() == 2}
         - {name: before, value: "pods.map(p, p.metadata.name)"}
-      solution: |
-        mkdir packaging
-        cd packaging
-        mkdir base production
-        kubectl create deployment site --image=lab/web:v1 --dry-run=client -o yaml > base/site.yaml
-        echo 'resources: [site.yaml]' > base/kustomization.yaml
-        cat > production/kustomization.yaml <<EOF
-        resources: [../base]
-        namePrefix: production-
-        replicas: [{name: site, count: 2}]
-        configMapGenerator: [{name: settings, envs: [settings.env]}]
-        patches:
-        - target: {kind: Deployment}
-          patch: |
-            - op: add
-              path: /spec/template/spec/containers/0/envFrom
-              value: [{configMapRef: {name: settings}}]
-        EOF
-        echo COLOR=white > production/settings.env
-        kubectl apply -k production
+      blanks:
+        $(mktemp -d): mkdir packaging && echo packaging
       claims:
         - says: changed the Deployment's reference to match
           run: |
@@ -54,11 +36,6 @@ spec:
       record:
         - {name: changed, value: "true", when: "configmaps.exists(c, c.?data.COLOR.orValue('') == my.color)"}
         - {name: replaced, value: "pods.exists(p, !(p.metadata.name in recorded.before))", when: now > at.changed + 3.0}
-      solution: |
-        answer replaced=yes
-        cd packaging
-        echo COLOR=$color > production/settings.env
-        kubectl apply -k production
       claims:
         - says: which started a rollout
           run: |
@@ -70,31 +47,8 @@ spec:
       done: "deployments.named(my.release).is('Available')"
       ask:
         - {name: stored, is: "'Secret'"}
-      solution: |
-        answer stored=Secret
-        cd packaging
-        mkdir -p chart/templates
-        printf 'apiVersion: v2\nname: site\nversion: 1.0.0\n' > chart/Chart.yaml
-        echo 'tag: v1' > chart/values.yaml
-        cat > chart/templates/site.yaml <<EOF
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata:
-          name: {{ .Release.Name }}
-        spec:
-          selector:
-            matchLabels:
-              app: {{ .Release.Name }}
-          template:
-            metadata:
-              labels:
-                app: {{ .Release.Name }}
-            spec:
-              containers:
-              - name: web
-                image: lab/web:{{ .Values.tag }}
-        EOF
-        helm install $release ./chart --wait
+      answers:
+        stored: echo "$printed" | sed -n 's/^\([a-z]*\).sh.helm.release.*/\1/p'
       claims:
         - says: stores each revision in a Secret
           run: kubectl get secret sh.helm.release.v1.$release.v1
@@ -106,18 +60,12 @@ spec:
         - name: revision
           value: secrets.size()
           when: "deployments.named(my.release).metadata.generation > 2 && deployments.named(my.release).spec.template.spec.containers[0].image == 'lab/web:v1'"
-      solution: |
-        answer revision=3
-        cd packaging
-        helm upgrade $release ./chart --set tag=v2 --wait
-        helm rollback $release 1 --wait
       claims:
         - says: A rollback is a new revision
           run: helm history $release | grep -q '^3.*Rollback to 1'
 
     - name: uninstall
       done: "secrets.size() == 0 && !deployments.exists(d, d.metadata.name == my.release)"
-      solution: helm uninstall $release
       claims:
         - says: The objects from Kustomize stay
           run: kubectl get deployment production-site

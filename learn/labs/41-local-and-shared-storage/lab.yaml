@@ -48,9 +48,6 @@ spec:
         - name: away
           value: "nodes.filter(n, n.metadata.name != recorded.home && !('node-role.kubernetes.io/control-plane' in n.metadata.labels))[0].metadata.name"
         - {name: running, value: pods.ready(), when: pods.ready() == 3}
-      solution: |
-        answer running=3
-        kubectl scale deployment files --replicas=3
       claims:
         - says: all on {{home}}
           run: |
@@ -64,10 +61,6 @@ spec:
       record:
         - {name: evicted, value: "true", when: "nodes.named(recorded.home).spec.?unschedulable.orValue(false) && pods.size() == 3 && pods.all(p, p.spec.?nodeName.orValue('') != recorded.home)"}
         - {name: moved, value: pods.ready() > 0, when: now > at.evicted + 3.0}
-      solution: |
-        answer moves=no
-        kubectl cordon $(cat home)
-        kubectl delete pods -l app=files
       claims:
         - says: don't match the volume's node affinity
           run: |
@@ -79,22 +72,6 @@ spec:
       record:
         - {name: requested, value: "true", when: "pods.exists(p, p.metadata.name == 'writer')"}
         - {name: bound, value: "persistentvolumeclaims.named('shared').status.phase == 'Bound'", when: now > at.requested + 4.0}
-      solution: |
-        answer bound=no
-        kubectl uncordon $(cat home)
-        kubectl apply -f - <<EOF
-        apiVersion: v1
-        kind: PersistentVolumeClaim
-        metadata: {name: shared}
-        spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 10Mi}}}
-        ---
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: writer}
-        spec:
-          containers: [{name: main, image: "lab/web:v1", volumeMounts: [{name: data, mountPath: /data}]}]
-          volumes: [{name: data, persistentVolumeClaim: {claimName: shared}}]
-        EOF
       claims:
         - says: with the event `ProvisioningFailed`
           run: |
@@ -103,7 +80,3 @@ spec:
     - name: serve
       command: kubectl exec reader -- timeout 2 wget -qO- http://files/
       done: output == my.word
-      solution: |
-        away=$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o name | sed 's|node/||' | grep -vx $(cat home) | head -n 1)
-        kubectl expose deployment files --port=80
-        kubectl run reader --image=lab/web:v1 --overrides='{"spec": {"nodeName": "'$away'"}}'

@@ -102,13 +102,12 @@ spec:
       done: output == 'v' + my.new
       ask:
         - {name: manual, is: "'kubelet'"}
-      solution: |
-        answer manual=kubelet
-        flotilla ssh --name upgrade-lab cp1 "install v$new/kubeadm /usr/bin && kubeadm upgrade plan v$new" > upgrade/plan
+      answers:
+        manual: echo "$printed" | grep -A 2 'must be upgraded manually' | tail -n 1 | cut -d ' ' -f 1
       claims:
         - says: The plan lists the kubelet of each node
           run: |
-            [ $(grep -A 4 'must be upgraded manually' upgrade/plan | grep -c "^kubelet .*v$old *v$new") = 3 ]
+            [ $(echo "$printed" | grep -A 4 'must be upgraded manually' | grep -c "^kubelet .*v$old *v$new") = 3 ]
         - says: Nothing has been upgraded yet
           run: flotilla ssh --name upgrade-lab cp1 kubectl get --raw /version | grep -F v$old
 
@@ -121,9 +120,6 @@ spec:
         - {name: shown, is: recorded.shown}
       record:
         - {name: shown, value: "output == 'v' + my.new", when: "output.startsWith('v')"}
-      solution: |
-        answer shown=no
-        flotilla ssh --name upgrade-lab cp1 kubeadm upgrade apply v$new --etcd-upgrade=false --yes > upgrade/apply
       claims:
         - says: "`kubectl version` reports the API server's version, which is new"
           run: flotilla ssh --name upgrade-lab cp1 kubectl version | grep "^Server Version. v$new"
@@ -133,7 +129,7 @@ spec:
         - says: kept the old ones in `/etc/kubernetes/tmp`
           run: flotilla ssh --name upgrade-lab cp1 "grep -F :v$old /etc/kubernetes/tmp/kubeadm-backup-manifests-*/kube-apiserver.yaml"
         - says: renewed the components' certificates
-          run: grep 'Renewing apiserver certificate' upgrade/apply
+          run: echo "$printed" | grep 'Renewing apiserver certificate'
         - says: The pods of `web` kept running
           run: |
             [ $(flotilla ssh --name upgrade-lab cp1 kubectl get pods | grep -cE '1/1 +Running +0 ') = 2 ]
@@ -141,15 +137,12 @@ spec:
     - name: kubelet
       command: flotilla ssh --name upgrade-lab cp1 kubectl --request-timeout=3s get node cp1 --no-headers 2>/dev/null
       done: output.contains(' Ready ') && output.endsWith(my.new)
-      solution: |
-        on_cp1() { flotilla ssh --name upgrade-lab cp1 "$@"; }
-        on_cp1 crictl ps -q --name kube-apiserver > upgrade/container
-        on_cp1 "kubectl drain cp1 --ignore-daemonsets && install v$new/kubelet /usr/bin && systemctl restart kubelet"
-        for attempt in $(seq 60); do
-          on_cp1 crictl ps -q | grep -qf upgrade/container || break
-          sleep 1
-        done
-        on_cp1 timeout 180 sh -c 'until kubectl get --raw /readyz && kubectl uncordon cp1; do sleep 1; done'
+      waitBefore:
+        # The new kubelet has replaced the API server's container, and the new one is ready.
+        kubectl uncordon: |
+          flotilla ssh --name upgrade-lab cp1 crictl ps -q --name kube-apiserver | grep -vf upgrade/container
+          flotilla ssh --name upgrade-lab cp1 kubectl get --raw /readyz
+        kubectl drain: flotilla ssh --name upgrade-lab cp1 crictl ps -q --name kube-apiserver > upgrade/container
       claims:
         - says: The new kubelet restarts the static pods
           run: flotilla ssh --name upgrade-lab cp1 crictl ps -q --name kube-apiserver | grep -vf upgrade/container
@@ -163,11 +156,9 @@ spec:
         - {name: empty, is: recorded.empty}
       record:
         - {name: empty, value: "!output.contains('kube-system')", when: "output.contains('SchedulingDisabled') && !output.contains('web-')"}
-      solution: |
-        answer empty=no
-        flotilla ssh --name upgrade-lab cp1 kubectl drain worker1 --ignore-daemonsets --timeout=3m
-        # The restarted controller manager may not lead yet, so the Deployment's status can be stale.
-        flotilla ssh --name upgrade-lab cp1 timeout 180 sh -c 'until [ $(kubectl get pods | grep -c " 1/1 ") = 2 ]; do sleep 1; done'
+      waitBefore:
+        kubectl get pods: |
+          [ $(flotilla ssh --name upgrade-lab cp1 kubectl get pods | grep -c " 1/1 ") = 2 ]
       claims:
         - says: The pods of DaemonSets stay
           run: |
@@ -185,10 +176,6 @@ spec:
         - {name: back, is: recorded.back}
       record:
         - {name: back, value: "output.contains('web-')", when: "output.contains(' Ready ') && output.contains(my.new)"}
-      solution: |
-        answer back=no
-        flotilla ssh --name upgrade-lab worker1 "install v$new/kubeadm /usr/bin && kubeadm upgrade node && install v$new/kubelet /usr/bin && systemctl restart kubelet"
-        flotilla ssh --name upgrade-lab cp1 kubectl uncordon worker1
       claims:
         - says: Both pods stay on `worker2`
           run: |

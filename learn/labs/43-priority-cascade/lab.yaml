@@ -50,7 +50,6 @@ spec:
         - {name: lost, is: recorded.lost}
       record:
         - {name: first, value: "pods.map(p, p.metadata.uid)"}
-      solution: answer lost=1
 
     - name: trigger
       record:
@@ -66,10 +65,10 @@ spec:
           compare: exact
       ask:
         - {name: priority, is: "100"}
-      solution: |
-        kubectl scale deployment/$app --replicas=1
-        until kubectl get pods -l app=ingester -o jsonpath='{..priority}' | grep -q 100; do sleep 1; done
-        answer priority=100
+      answers:
+        priority: |
+          until kubectl get pods -l app=ingester -o jsonpath='{..priority}' | grep -q 100; do sleep 1; done
+          echo 100
       claims:
         - says: The scheduler **preempted**
           run: kubectl get events --field-selector=reason=Preempted | grep -q ingester
@@ -79,9 +78,6 @@ spec:
         - name: second
           value: "pods.map(p, p.metadata.uid)"
           when: "pods.size() == 4 && pods.ready() == 4 && pods.all(p, p.metadata.labels.app == 'ingester' && p.spec.priority > 100)"
-      solution: |
-        kubectl scale deployment/$app --replicas=0
-        kubectl patch deployment ingester -p '{"spec": {"template": {"spec": {"priorityClassName": "lab-high"}}}}'
 
     - name: again
       record:
@@ -91,7 +87,6 @@ spec:
           when: now > at.restarted + 10.0
           compare: exact
         - {name: phase, value: "pods.filter(p, p.metadata.labels.app == my.app)[0].status.phase", compare: exact}
-      solution: kubectl scale deployment/$app --replicas=1
       claims:
         - says: no node has room, even with preemption
           run: kubectl describe pods -l app=$app | grep -q 'Insufficient lab.example/room.*preemption'

@@ -38,7 +38,6 @@ spec:
         - {name: site, is: recorded.siteAnswers}
       record:
         - {name: restarts, value: &restarts "components.filter(c, c.component == 'kube-controller-manager').map(c, c.state == 'running' ? c.restarts : -1)"}
-      solution: answer exits=no site=yes
 
     - name: trigger
       probes: [{name: site, everyMs: 200, http: {service: $app}}]
@@ -51,8 +50,7 @@ spec:
         - {name: seconds, value: at.exited - at.refused, compare: 6}
         - {name: nodesReady, value: "nodes.all(n, n.is('Ready'))", compare: exact}
         - {name: siteAnswers, value: probe.site.ok > 0 && probe.site.silence < 3.0, compare: exact}
-      solution: |
-        kubectl patch validatingwebhookconfiguration lab-policy --type=json -p '[{"op": "remove", "path": "/webhooks/0/namespaceSelector"}]'
+      mayFail: [create configmap]
       claims:
         - says: The kubelets can't renew their Leases either
           run: kubectl -n kube-node-lease label lease cp1 a=b --dry-run=server 2>&1 | grep -q 'failed calling webhook'
@@ -60,9 +58,6 @@ spec:
     - name: fix
       record:
         - {name: recovered, value: pods.ready(), when: pods.ready() > 1}
-      solution: |
-        kubectl patch validatingwebhookconfiguration lab-policy -p '{"webhooks": [{"name": "policy.lab.example", "namespaceSelector": {"matchLabels": {"lab.example/policy": "enforced"}}}]}'
-        until kubectl scale deployment/$app --replicas=2; do sleep 1; done
 
     - name: again
       command: *write
@@ -70,7 +65,7 @@ spec:
         - {name: restartsBefore, value: *restarts, when: output == 'refused'}
         - {name: restartsLater, value: *restarts, when: now > at.restartsBefore + 20.0}
         - {name: exitedAgain, value: recorded.restartsLater != recorded.restartsBefore, compare: exact}
-      solution: kubectl label namespace $namespace lab.example/policy=enforced
+      mayFail: [create configmap]
       claims:
         - says: only this namespace refuses writes
           run: kubectl -n kube-system create configmap lab-test --dry-run=server

@@ -28,7 +28,6 @@ spec:
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
         - {name: address, value: output, when: "output != ''"}
-      solution: answer survives=yes
 
     - name: trigger
       # How many of twelve requests succeed.
@@ -37,7 +36,7 @@ spec:
       record:
         - {name: killed, value: "true", when: &dead "nodeStatuses.exists(n, n.name == recorded.worker && n.state != 'running')"}
         - {name: answers, value: int(output) > 0, when: now > at.killed + 6.0, compare: exact}
-      solution: flotilla kill "$(cat worker)"
+      mayFail: [curl]
       claims:
         - says: it never moves a pod afterward
           run: |
@@ -48,10 +47,6 @@ spec:
         nodeStatuses.all(n, n.state == 'running') && pods.size() == 4 && pods.ready() == 4 &&
         pods.all(p, has(p.spec.topologySpreadConstraints)) && pods.exists(p, p.spec.nodeName != recorded.worker) &&
         pods.exists(p, p.spec.nodeName == recorded.worker)
-      solution: |
-        flotilla start "$(cat worker)"
-        kubectl wait --for=condition=Ready node/"$(cat worker)" --timeout=60s
-        kubectl patch deployment $app -p '{"spec": {"template": {"spec": {"topologySpreadConstraints": [{"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule", "nodeTaintsPolicy": "Honor", "matchLabelKeys": ["pod-template-hash"], "labelSelector": {"matchLabels": {"app": "'$app'"}}}]}}}}'
 
     - name: again
       command: *requests
@@ -61,4 +56,4 @@ spec:
         - {name: stillAnswers, value: recorded.some > 0, compare: exact}
         - {name: all, value: "true", when: "!nodes.named(recorded.worker).is('Ready') && int(output) == 12"}
         - {name: seconds, value: at.all - at.killedAgain, compare: 15}
-      solution: flotilla kill "$(cat worker)"
+      mayFail: [curl]

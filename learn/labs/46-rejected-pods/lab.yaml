@@ -34,7 +34,6 @@ spec:
         - {name: pods, is: recorded.created}
       record:
         - {name: node, value: "deployments.named(my.app).spec.template.spec.nodeName"}
-      solution: answer pods=1
 
     - name: trigger
       record:
@@ -44,27 +43,22 @@ spec:
         - {name: reason, value: "pods.filter(p, has(p.status.reason))[0].status.reason", compare: exact}
       ask:
         - {name: status, is: recorded.reason}
-      solution: |
-        kubectl scale deployment/$app --replicas=1
-        answer status=OutOfcpu
+      waitBefore:
+        kubectl get pods: kubectl get pods --field-selector=status.phase=Failed -o name | sed -n 5p | grep -q .
+      answers:
+        status: echo "$printed" | awk '{ print $3 }' | sort | uniq -c | sort -n | tail -n 1 | awk '{ print $2 }'
       claims:
         - says: Only this namespace's quota stopped it
           run: kubectl get events --field-selector=reason=FailedCreate | grep -q 'exceeded quota'
 
     - name: fix
       done: "pods.size() == 0 && !has(deployments.named(my.app).spec.template.spec.nodeName)"
-      solution: |
-        node=$(kubectl get deployment $app -o jsonpath='{.spec.template.spec.nodeName}')
-        kubectl scale deployment/$app --replicas=0
-        kubectl patch deployment $app -p '{"spec": {"template": {"spec": {"nodeName": null, "nodeSelector": {"kubernetes.io/hostname": "'$node'"}}}}}'
-        kubectl delete pods --field-selector=status.phase=Failed --wait=false
 
     - name: again
       record:
         - {name: restarted, value: "true", when: pods.size() > 0}
         - {name: createdAgain, value: pods.size(), when: now > at.restarted + 8.0, compare: exact}
         - {name: phase, value: "pods[0].status.phase", compare: exact}
-      solution: kubectl scale deployment/$app --replicas=1
       claims:
         - says: Insufficient cpu
           run: kubectl describe pods | grep -q 'Insufficient cpu'

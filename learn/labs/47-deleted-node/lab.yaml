@@ -62,7 +62,6 @@ spec:
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
         - {name: pod, value: "pods[0].metadata.name"}
-      solution: answer returns=yes seconds=5
 
     - name: trigger
       record:
@@ -70,7 +69,7 @@ spec:
         - {name: shownReady, value: "pods.named(recorded.pod).is('Ready')", compare: exact}
         - {name: collectedAfter, value: now - at.deleted, when: "!pods.exists(p, p.metadata.name == recorded.pod)", compare: 25}
         - {name: returned, value: "nodes.exists(n, n.metadata.name == recorded.worker)", compare: exact}
-      solution: kubectl delete node "$(cat worker)"
+      mayFail: [kubectl logs]
       claims:
         - says: Its kubelet keeps running
           run: flotilla ssh $worker systemctl is-active kubelet
@@ -78,28 +77,12 @@ spec:
     - name: fix
       record:
         - {name: registered, value: "true", when: "nodes.named(recorded.worker).is('Ready')", compare: exact}
-      solution: flotilla ssh "$(cat worker)" systemctl restart kubelet
 
     - name: again
       command: kubectl delete node "$(cat worker)" --dry-run=server 2>&1 | grep -c lab-keep-nodes
       record:
         - {name: refused, value: "true", when: output == '1', compare: exact}
-      solution: |
-        kubectl apply -f - <<EOF
-        apiVersion: admissionregistration.k8s.io/v1
-        kind: ValidatingAdmissionPolicy
-        metadata: {name: lab-keep-nodes}
-        spec:
-          matchConstraints:
-            resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [nodes]}]
-          validations:
-          - {expression: "oldObject.spec.?unschedulable.orValue(false) == true", message: drain the node first}
-        ---
-        apiVersion: admissionregistration.k8s.io/v1
-        kind: ValidatingAdmissionPolicyBinding
-        metadata: {name: lab-keep-nodes}
-        spec: {policyName: lab-keep-nodes, validationActions: [Deny]}
-        EOF
+      mayFail: [kubectl delete node]
       claims:
         - says: drain the node first
           run: kubectl delete node $worker --dry-run=server 2>&1 | grep -q 'drain the node first'

@@ -51,8 +51,7 @@ spec:
         if kubectl get widgets --request-timeout=5s >/dev/null 2>&1; then echo listed; else echo failed; fi
       record:
         - {name: unlisted, value: "true", when: output == 'failed', compare: exact}
-      solution: |
-        kubectl patch crd widgets.lab.example --type=merge -p '{"spec": {"conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"service": {"namespace": "lab-conversion-webhook", "name": "gone"}}}}}}'
+      mayFail: [kubectl get widgets]
       claims:
         - says: conversion webhook for lab.example/v1, Kind=Widget failed
           run: kubectl get widgets 2>&1 | grep -q 'conversion webhook for lab.example/v1, Kind=Widget failed'
@@ -65,17 +64,11 @@ spec:
         - {name: leader, value: output, when: "output != ''"}
         - {name: leads, value: "true", when: "!(output in ['', recorded.leader]) && !deployments.exists(d, d.metadata.name == 'first')"}
         - {name: slowAfter, value: now - at.leads, when: "!replicasets.exists(r, r.metadata.labels.app == 'first')", compare: 12}
-      solution: |
-        answer seconds=1
-        flotilla restart controller-manager-leader
-        kubectl delete deployment first
 
     - name: fix
       command: *list
       record:
         - {name: listed, value: "true", when: output == 'listed', compare: exact}
-      solution: |
-        kubectl patch crd widgets.lab.example --type=merge -p '{"spec": {"conversion": {"strategy": "None", "webhook": null}}}'
 
     - name: again
       command: *leader
@@ -83,9 +76,6 @@ spec:
         - {name: nextLeader, value: output, when: "output != ''"}
         - {name: leadsAgain, value: "true", when: "!(output in ['', recorded.nextLeader]) && deployments.size() == 0"}
         - {name: fastAfter, value: now - at.leadsAgain, when: replicasets.size() == 0, compare: 12}
-      solution: |
-        flotilla restart controller-manager-leader
-        kubectl delete deployment second
       claims:
         - says: The pause is gone
           run: |

@@ -39,7 +39,6 @@ spec:
     - name: predict
       predict:
         - {name: stays, is: recorded.left > 0}
-      solution: answer stays=yes
 
     - name: trigger
       probes: &site [{name: site, everyMs: 200, http: {service: router}}]
@@ -50,9 +49,9 @@ spec:
         - {name: desired, value: "daemonsets[0].status.desiredNumberScheduled", compare: exact}
       ask:
         - {name: desired, is: recorded.desired}
-      solution: |
-        kubectl label nodes --all node-role.kubernetes.io/master-
-        answer desired=0
+      mayFail: [curl]
+      answers:
+        desired: kubectl get daemonset router -o jsonpath='{.status.desiredNumberScheduled}'
       claims:
         - says: successfully rolled out
           run: kubectl rollout status daemonset/router | grep -q 'successfully rolled out'
@@ -62,13 +61,9 @@ spec:
         nodes.exists(n, 'node-role.kubernetes.io/master' in n.metadata.labels) && pods.size() > 0 &&
         pods.ready() == pods.size() && pods.size() == daemonsets[0].status.desiredNumberScheduled &&
         pods.all(p, !('node-role.kubernetes.io/master' in p.spec.nodeSelector))
-      solution: |
-        kubectl patch daemonset router -p '{"spec": {"template": {"spec": {"nodeSelector": {"node-role.kubernetes.io/master": null, "node-role.kubernetes.io/control-plane": ""}}}}}'
-        kubectl label nodes -l node-role.kubernetes.io/control-plane node-role.kubernetes.io/master=
 
     - name: again
       probes: *site
       record:
         - {name: removedAgain, value: "true", when: *unlabeled}
         - {name: stillAnswers, value: probe.site.ok > 0 && probe.site.silence < 2.0, when: now > at.removedAgain + 5.0, compare: exact}
-      solution: kubectl label nodes --all node-role.kubernetes.io/master-

@@ -93,7 +93,6 @@ spec:
         - {name: deletes, is: recorded.deletable}
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'kube-apiserver').map(c, c.node).join(' ')"}
-      solution: answer deletes=yes
       claims:
         - says: k8s:enc:aesgcm:v1:old
           run: flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -aq k8s:enc:aesgcm:v1:old
@@ -111,17 +110,16 @@ spec:
         - {name: error, value: "output.split('\\n')[1]", when: "now > at.rotated + 5.0 && output.matches('swordfish|Internal error')", compare: exact}
         - {name: listed, value: "output.contains('listed')", compare: exact}
         - {name: deletable, value: "output.contains('deletable')", compare: exact}
-      solution: for node in $(cat planes); do flotilla ssh $node /opt/lab-encryption/use new; done
+      ask:
+        - {name: deleted, is: recorded.deletable}
+      mayFail: [kubectl]
+      answers:
+        deleted: |
+          if echo "$printed" | grep -q 'deleted.*dry run'; then echo yes; else echo no; fi
 
     - name: fix
       command: flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
       done: output != ''
-      solution: |
-        for node in $(cat planes); do flotilla ssh $node /opt/lab-encryption/use both; done
-        for attempt in $(seq 30); do
-          kubectl get passwords -o json | kubectl replace -f - && break
-          sleep 1
-        done
 
     - name: again
       command: *state
@@ -129,4 +127,3 @@ spec:
         - {name: rotatedAgain, value: "true", when: "output.contains('rotated')"}
         - {name: readable, value: "output.contains('swordfish')", when: "now > at.rotatedAgain + 5.0 && output.matches('swordfish|Internal error')", compare: exact}
         - {name: listedAgain, value: "output.contains('listed')", compare: exact}
-      solution: for node in $(cat planes); do flotilla ssh $node /opt/lab-encryption/use new; done

@@ -67,7 +67,6 @@ spec:
         - {name: second, is: recorded.secondWorks}
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'kube-apiserver').map(c, c.node).join(' ')"}
-      solution: answer first=no second=no
 
     - name: trigger
       command: |
@@ -81,9 +80,12 @@ spec:
         - {name: secondWorks, value: "output.contains('second works')", when: "now > at.published + 15.0 && output.contains('second')", compare: exact}
         - {name: firstWorks, value: "output.contains('first works')", compare: exact}
         - {name: healthy, value: "output.contains('healthy')", compare: exact}
-      solution: |
-        for node in $(cat planes); do flotilla ssh $node /opt/lab-keys/use new; done
-        kubectl expose deployment web --name=second --port=80
+      ask:
+        - {name: responds, is: recorded.secondWorks}
+      mayFail: [get service second]
+      answers:
+        responds: |
+          if echo "$printed" | grep -q '^curl: '; then echo no; else echo yes; fi
       claims:
         - says: Its log says `Unauthorized`
           run: kubectl -n kube-system logs daemonset/kube-proxy | grep -q Unauthorized
@@ -93,7 +95,7 @@ spec:
     - name: fix
       command: flotilla ssh cp1 curl -sm 2 "$(kubectl get service second -o jsonpath='{.spec.clusterIP}')"
       done: output.startsWith('v1')
-      solution: for node in $(cat planes); do flotilla ssh $node /opt/lab-keys/use new old; done
+      mayFail: [curl]
 
     - name: again
       command: |
@@ -104,6 +106,4 @@ spec:
         - {name: publishedAgain, value: "true", when: "endpointslices.exists(s, s.metadata.name.startsWith('third') && s.endpoints.size() > 0)"}
         # kube-proxy backs off for up to a minute after its requests have failed.
         - {name: thirdWorks, value: output == 'works', when: "output == 'works' || output == 'fails' && now > at.publishedAgain + 70.0", compare: exact}
-      solution: |
-        for node in $(cat planes); do flotilla ssh $node /opt/lab-keys/use next new old; done
-        kubectl expose deployment web --name=third --port=80
+      mayFail: [curl]

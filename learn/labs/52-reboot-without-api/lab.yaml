@@ -36,7 +36,6 @@ spec:
       record:
         - {name: worker, value: output}
         - {name: planes, value: "nodeStatuses.filter(n, n.role == 'control-plane').map(n, n.name).join(' ')"}
-      solution: answer crash=no reboot=yes
 
     - name: crash
       # Three lines: the node's boot ID, and the IDs of the two containers if they are running.
@@ -49,9 +48,7 @@ spec:
         - {name: down, value: "true", when: "nodeStatuses.all(n, n.role != 'control-plane' || n.state != 'running')"}
         - {name: stopped, value: "true", when: "output.split('\\n')[1] != recorded.container"}
         - {name: restarted, value: "output.matches('till=\\\\w')", when: "output.matches('till=\\\\w') || now > at.stopped + 30.0", compare: exact}
-      solution: |
-        for node in $(cat planes); do flotilla kill $node; done
-        flotilla ssh "$(cat worker)" 'crictl stop $(crictl ps -q --name ^till$)'
+      mayFail: [kubectl get pods]
 
     - name: reboot
       command: *state
@@ -59,7 +56,13 @@ spec:
         - {name: boot, value: "output.split('\\n')[0]", when: "output.contains('till=')"}
         - {name: rebooted, value: "output.split('\\n')[0]", when: "output.contains('till=') && !output.startsWith(recorded.boot)"}
         - {name: started, value: "output.matches('till=\\\\w')", when: now > at.rebooted + 20.0, compare: exact}
-      solution: flotilla ssh "$(cat worker)" reboot
+      ask:
+        - {name: runs, is: recorded.started}
+      waitBefore:
+        crictl ps: '[ -n "$rebooted" ]'
+      answers:
+        runs: |
+          if echo "$printed" | grep -q 'Running *till'; then echo yes; else echo no; fi
       claims:
         - says: Its kubelet is running
           run: flotilla ssh $worker systemctl is-active kubelet
@@ -67,7 +70,6 @@ spec:
     - name: fix
       command: *state
       done: output.matches('static=\\w')
-      solution: flotilla ssh "$(cat worker)" cp /opt/lab-static-till.yaml /etc/kubernetes/manifests/
 
     - name: again
       command: *state
@@ -76,9 +78,14 @@ spec:
         - {name: rebootedAgain, value: "true", when: "output.contains('till=') && !output.startsWith(recorded.lastBoot)"}
         - {name: staticStarted, value: "output.matches('static=\\\\w')", when: "output.matches('static=\\\\w') || now > at.rebootedAgain + 60.0", compare: exact}
         - {name: startedAgain, value: "output.matches('till=\\\\w')", compare: exact}
-      solution: flotilla ssh "$(cat worker)" reboot
+      ask:
+        - {name: staticRuns, is: recorded.staticStarted}
+      waitBefore:
+        crictl ps: '[ -n "$staticStarted" ]'
+      answers:
+        staticRuns: |
+          if echo "$printed" | grep -q 'Running *static-till'; then echo yes; else echo no; fi
 
     - name: recover
       command: *state
       done: output.matches('till=\\w')
-      solution: flotilla start

@@ -45,7 +45,6 @@ spec:
         - {name: site, is: recorded.siteAnswers}
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
-      solution: answer seconds=50 site=no
 
     - name: trigger
       probes: [{name: site, everyMs: 500, http: {service: $app}}]
@@ -55,9 +54,7 @@ spec:
         - {name: message, value: "nodes.named(recorded.worker).status.conditions.filter(c, c.type == 'Ready')[0].message", compare: exact}
         - {name: siteAnswers, value: probe.site.ok > 0 && probe.site.silence < 5.0, when: now > at.message + 15.0, compare: exact}
         - {name: plegAfter, value: now - at.paused, when: "nodes.named(recorded.worker).status.conditions.exists(c, c.message.contains('PLEG is not healthy'))", compare: 15}
-      solution: |
-        flotilla pause container-runtime@"$(cat worker)"
-        sleep 180
+      mayFail: [timeout 5]
       claims:
         - says: the pod still shows as ready
           run: kubectl get pods | grep -q '1/1 *Running'
@@ -67,7 +64,6 @@ spec:
     - name: fix
       record:
         - {name: restarts, value: "pods[0].status.containerStatuses[0].restartCount", when: "nodes.named(recorded.worker).is('Ready') && pods.ready() == 1", compare: exact}
-      solution: flotilla ssh "$(cat worker)" 'setsid -f /opt/lab-watchdog >/dev/null 2>&1'
 
     - name: again
       probes: [{name: site, everyMs: 500, http: {service: $app}}]
@@ -78,4 +74,4 @@ spec:
         - {name: hungFor, value: now - at.pausedAgain, when: output == 'works'}
         - {name: stayedReady, value: "nodes.named(recorded.worker).is('Ready')", compare: exact}
         - {name: stayedUp, value: probe.site.ok > 0 && probe.site.gap < 5.0, compare: exact}
-      solution: flotilla pause container-runtime@"$(cat worker)"
+      mayFail: [timeout 5]

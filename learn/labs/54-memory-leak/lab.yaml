@@ -91,7 +91,6 @@ spec:
         - {name: victim, is: recorded.first}
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
-      solution: answer victim=alerts
 
     - name: trigger
       record:
@@ -99,21 +98,20 @@ spec:
         - {name: second, value: "pods.filter(p, p.status.?reason.orValue('') == 'Evicted' && p.metadata.labels.app != recorded.first)[0].metadata.labels.app", compare: exact}
         - {name: pressure, value: "nodes.named(recorded.worker).is('MemoryPressure')", compare: exact}
         - {name: spared, value: "pods.filter(p, p.metadata.labels.app == 'database').all(p, p.is('Ready'))", compare: exact}
-      solution: kubectl scale deployment/alerts --replicas=1
+      ask:
+        - {name: resource, is: "'memory'"}
+      waitBefore:
+        kubectl get events: '[ -n "$second" ]'
+      answers:
+        resource: echo "$printed" | sed -n 's/.*low on resource. \([a-z-]*\).*/\1/p' | head -1
       claims:
         - says: The node was low on resource
           run: kubectl get events --field-selector=reason=Evicted | grep -q 'The node was low on resource'
 
     - name: fix
       done: "pods.size() == 2 && pods.ready() == 2 && !nodes.named(recorded.worker).is('MemoryPressure')"
-      solution: |
-        kubectl scale deployment/alerts --replicas=0
-        kubectl set resources deployment/alerts --requests=memory=250Mi --limits=memory=250Mi
-        kubectl wait node/"$(cat worker)" --for=condition=MemoryPressure=False --timeout=120s
-        kubectl delete pods --field-selector=status.phase=Failed
 
     - name: again
       record:
         - {name: reason, value: "pods.filter(p, p.metadata.labels.app == 'alerts')[0].status.containerStatuses[0].lastState.terminated.reason", compare: exact}
         - {name: evicted, value: "pods.filter(p, p.status.?reason.orValue('') == 'Evicted').size()", compare: exact}
-      solution: kubectl scale deployment/alerts --replicas=1

@@ -34,7 +34,6 @@ spec:
     - name: predict
       predict:
         - {name: jobs, is: recorded.started}
-      solution: answer jobs=0
 
     - name: trigger
       record:
@@ -42,20 +41,14 @@ spec:
         - {name: started, value: jobs.size(), when: jobs.size() > 0 && now > at.resumed + 8.0 || now > at.resumed + 60.0, compare: exact}
         - name: hoursLate
           value: "(timestamp(jobs[0].metadata.creationTimestamp) - timestamp(jobs[0].metadata.annotations['batch.kubernetes.io/cronjob-scheduled-timestamp'])).getHours()"
-      solution: |
-        kubectl patch cronjob newsletter -p '{"spec": {"suspend": false}}'
       claims:
         - says: TooManyMissedTimes
           run: kubectl get events | grep -q TooManyMissedTimes
 
     - name: fix
       done: has(cronjobs.named('reminders').spec.startingDeadlineSeconds)
-      solution: |
-        kubectl patch cronjob reminders -p '{"spec": {"startingDeadlineSeconds": 600}}'
 
     - name: again
       record:
         - {name: resumedAgain, value: "true", when: "!cronjobs.named('reminders').spec.suspend"}
         - {name: startedAgain, value: "jobs.filter(j, j.metadata.name.startsWith('reminders')).size()", when: now > at.resumedAgain + 10.0, compare: exact}
-      solution: |
-        kubectl patch cronjob reminders -p '{"spec": {"suspend": false}}'

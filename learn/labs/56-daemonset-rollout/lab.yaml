@@ -35,17 +35,12 @@ spec:
         - {name: all, is: recorded.allReplaced}
       record:
         - {name: agents, value: "daemonsets.named('agent').status.desiredNumberScheduled"}
-      solution: answer all=no
 
     - name: trigger
       record:
         - {name: released, value: "true", when: &released "daemonsets.named('agent').spec.template.spec.containers[0].image == 'lab/web:v2'"}
         - {name: broken, value: &broken "pods.alive().filter(p, p.spec.containers[0].image == 'lab/web:v2').size()", when: now > at.released + 15.0}
         - {name: allReplaced, value: recorded.broken == recorded.agents, compare: exact}
-      solution: &upgrade |
-        kubectl scale deployment/controller --replicas=0
-        sleep 12
-        kubectl set image daemonset/agent main=lab/web:v2
       claims:
         - says: replaces a pod that isn't ready without waiting
           run: |
@@ -56,13 +51,9 @@ spec:
       done: |
         pods.size() == recorded.agents + 1 && pods.ready() == pods.size() &&
         pods.all(p, p.metadata.labels.app == 'controller' || !has(p.spec.containers[0].readinessProbe.exec))
-      solution: |
-        kubectl scale deployment/controller --replicas=1
-        kubectl patch daemonset agent -p '{"spec": {"template": {"spec": {"containers": [{"name": "main", "image": "lab/web:v1", "readinessProbe": {"exec": null, "httpGet": {"port": 80}}}]}}}}'
 
     - name: again
       record:
         - {name: releasedAgain, value: "true", when: *released}
         - {name: brokenAgain, value: *broken, when: now > at.releasedAgain + 15.0, compare: exact}
         - {name: working, value: pods.ready()}
-      solution: *upgrade

@@ -54,7 +54,6 @@ spec:
         - {name: ready, is: recorded.nodesReady}
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'kube-apiserver').map(c, c.node).join(' ')"}
-      solution: answer site=no ready=no
 
     - name: trigger
       probes: [{name: site, everyMs: 500, http: {service: $app}}]
@@ -67,8 +66,12 @@ spec:
         # Longer than the grace period for a node's heartbeats.
         - {name: nodesReady, value: "!output.contains('node NotReady')", when: "now > at.expired + 60.0 && output.contains('node ')", compare: exact}
         - {name: siteAnswers, value: probe.site.ok > 0 && probe.site.silence < 3.0, compare: exact}
-      solution: &shorten |
-        for node in $(cat planes); do flotilla ssh $node kubeadm certs renew apiserver --config /opt/lab-kubeadm.yaml; done
+      ask:
+        - {name: shown, is: recorded.nodesReady}
+      mayFail: [kubectl get nodes]
+      answers:
+        shown: |
+          if echo "$printed" | grep -q ' Ready '; then echo yes; else echo no; fi
       claims:
         - says: "`<invalid>`"
           run: flotilla ssh cp1 kubeadm certs check-expiration | grep -q '^apiserver .*<invalid>'
@@ -79,7 +82,6 @@ spec:
         - {name: restarts, value: &restarts "components.filter(c, c.component == 'kube-apiserver').map(c, c.restarts)"}
         - {name: restartsAfter, value: *restarts, when: output == 'ok'}
         - {name: restarted, value: recorded.restartsAfter != recorded.restarts, compare: exact}
-      solution: for node in $(cat planes); do flotilla ssh $node 'setsid -f /opt/lab-renewal >/dev/null 2>&1'; done
 
     - name: again
       # The first line changes with each new certificate.
@@ -90,4 +92,3 @@ spec:
         - {name: certificate, value: "output.split('\\n')[0]", when: "output != ''"}
         - {name: shortened, value: "true", when: "output != '' && !output.startsWith(recorded.certificate)"}
         - {name: expiredAgain, value: "output.contains('expired')", when: "output.contains('expired') || now > at.shortened + 35.0", compare: exact}
-      solution: *shorten

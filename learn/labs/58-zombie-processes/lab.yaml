@@ -57,7 +57,6 @@ spec:
         - {name: pressure, is: recorded.pressure}
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
-      solution: answer pressure=yes
 
     - name: trigger
       command: &zombies flotilla ssh "$(cat worker)" ps -e -o stat,comm | grep -c '^Z.*timeout'
@@ -67,13 +66,9 @@ spec:
         - {name: zombies, value: int(output)}
         - {name: restarts, value: "pods[0].status.containerStatuses[0].restartCount", compare: exact}
         - {name: pressure, value: "nodes.named(recorded.worker).is('PIDPressure')", compare: exact}
-      solution: &probe |
-        kubectl patch deployment $app -p '{"spec": {"template": {"spec": {"containers": [{"name": "main", "readinessProbe": {"periodSeconds": 1, "timeoutSeconds": 3, "exec": {"command": ["sh", "-c", "timeout 2 ls /www && timeout 2 wget -qO- localhost"]}}}]}}}}'
 
     - name: fix
       done: "pods.size() == 1 && pods.ready() == 1 && pods[0].spec.shareProcessNamespace && !has(pods[0].spec.containers[0].readinessProbe)"
-      solution: |
-        kubectl patch deployment $app -p '{"spec": {"template": {"spec": {"shareProcessNamespace": true, "containers": [{"name": "main", "readinessProbe": null}]}}}}'
 
     - name: again
       command: *zombies
@@ -81,7 +76,6 @@ spec:
         - {name: probedAgain, value: "true", when: *probed}
         - {name: zombiesAgain, value: int(output), when: now > at.probedAgain + recorded.seconds + 5.0}
         - {name: stillReady, value: pods.ready() == 1, compare: exact}
-      solution: *probe
       claims:
         - says: process 1 is the pod's `pause` process, which collects orphans
           run: |

@@ -28,7 +28,6 @@ spec:
         - {name: during, is: recorded.duringStatus == '200'}
       record:
         - {name: nodes, value: "components.filter(c, c.component == 'kube-apiserver').map(c, c.node).join(' ')"}
-      solution: answer before=yes during=yes
 
     - name: trigger
       # A pod's age is <invalid> once the API server's clock is before its creation.
@@ -41,9 +40,10 @@ spec:
         - {name: beforeStatus, value: "output.split('\\n')[0]", when: "now > at.corrected + 15.0 && output.matches('^[0-9]{3}\\\\s[0-9]{3}$')", compare: exact}
         - {name: duringStatus, value: "output.split('\\n')[1]", compare: exact}
         - {name: ready, value: pods.ready() == 2, compare: exact}
-      solution: |
-        for node in $(cat planes); do flotilla chaos inject clock-skew kube-apiserver@$node --offset 10m --for 30s; done
-        kubectl create deployment during --image=lab/web:v1
+      ask:
+        - {name: status, is: int(recorded.duringStatus)}
+      answers:
+        status: echo "$printed" | grep -x '[0-9][0-9][0-9]' | tail -n 1
       claims:
         - says: service account token is not valid yet
           run: kubectl -n kube-system logs kube-apiserver-cp1 | grep -q 'service account token is not valid yet'
@@ -51,7 +51,6 @@ spec:
     - name: fix
       command: kubectl exec deployment/during -- cat /var/run/secrets/kubernetes.io/serviceaccount/token | flotilla ssh cp1 /opt/lab-call
       done: output == '200'
-      solution: kubectl delete pod -l app=during
 
     - name: again
       command: |
@@ -59,6 +58,3 @@ spec:
         kubectl exec deployment/again -- cat /var/run/secrets/kubernetes.io/serviceaccount/token | flotilla ssh cp1 /opt/lab-call
       record:
         - {name: againStatus, value: output, when: "output.matches('^[0-9]{3}$')", compare: exact}
-      solution: |
-        for node in $(cat planes); do flotilla chaos inject clock-skew kube-apiserver@$node --offset 55s --for 15s; done
-        kubectl create deployment again --image=lab/web:v1

@@ -105,7 +105,6 @@ spec:
         - {name: recovers, is: "!recorded.pressure"}
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
-      solution: answer limited=yes shop=no recovers=yes
 
     - name: trigger
       command: flotilla ssh "$(cat worker)" du -sm "$(kubectl get pv "$(kubectl get pvc logs -o jsonpath='{.spec.volumeName}')" -o jsonpath='{.spec.hostPath.path}')" | cut -f 1
@@ -117,7 +116,12 @@ spec:
         - {name: shopPhase, value: "pods.filter(p, p.metadata.labels.app == 'shop' && p.is('DisruptionTarget'))[0].status.phase", compare: exact}
         - {name: running, value: pods.ready(), compare: exact}
         - {name: megabytes, value: int(output)}
-      solution: kubectl scale deployment/logs --replicas=1
+      ask:
+        - {name: resource, is: "'ephemeral-storage'"}
+      waitBefore:
+        kubectl get events: '[ -n "$down" ]'
+      answers:
+        resource: echo "$printed" | sed -n 's/.*low on resource. \([a-z-]*\).*/\1/p' | head -1
       claims:
         - says: "low on resource: ephemeral-storage"
           run: "kubectl get events --field-selector=reason=Evicted | grep -q 'low on resource: ephemeral-storage'"
@@ -126,12 +130,6 @@ spec:
 
     - name: fix
       done: "pods.size() == 1 && pods.ready() == 1 && !nodes.named(recorded.worker).is('DiskPressure')"
-      solution: |
-        kubectl scale deployment/logs --replicas=0
-        kubectl delete pods --field-selector='status.phase!=Running,status.phase!=Pending'
-        kubectl delete pvc logs
-        kubectl wait node/"$(cat worker)" --for=condition=DiskPressure=False --timeout=120s
-        kubectl delete pods --field-selector='status.phase!=Running,status.phase!=Pending'
 
     - name: again
       command: kubectl logs deployment/logs --tail=1
@@ -139,7 +137,3 @@ spec:
         - {name: written, value: "true", when: output == 'wrote 800 MiB'}
         - {name: evicted, value: "pods.filter(p, p.is('DisruptionTarget')).size()", when: now > at.written + 12.0, compare: exact}
         - {name: pressureAgain, value: "nodes.named(recorded.worker).is('DiskPressure')", compare: exact}
-      solution: |
-        flotilla ssh "$(cat worker)" cat /opt/lab-claim.yaml | kubectl apply -f -
-        kubectl set env deployment/logs KEEP=2
-        kubectl scale deployment/logs --replicas=1

@@ -19,7 +19,7 @@ import { failingPodsSuite } from "./suites/failing-pods.ts";
 import { hostKernelSuite } from "./suites/host-kernel.ts";
 import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { killsSuite } from "./suites/kills.ts";
-import { labSolutions, labsSuite } from "./suites/labs.ts";
+import { labInOneTerminal, labSolutions, labsSuite } from "./suites/labs.ts";
 import { nodesSuite } from "./suites/nodes.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
@@ -99,6 +99,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
   dashboardSuite(cluster);
   dashboardBrowserSuite(cluster);
   labSolutions(cluster, ["13"]);
+  labInOneTerminal(cluster);
   killsSuite(coins);
 
   test("down leaves nothing behind", async () => {

@@ -54,7 +54,7 @@ export function readLab(source: string, file: string): Lab {
 /** Checks that a step is tested either by its text, with an answer to each question, or by a script. */
 function validateAnswers(step: StepSpec, path: string, errors: FieldErrors): void {
   if (step.solution !== undefined) {
-    for (const field of ["answers", "blanks", "mayFail"] as const) {
+    for (const field of ["answers", "blanks", "mayFail", "waitBefore"] as const) {
       if (Object.keys(step[field]).length === 0) continue;
       errors.forbidden(`${path}.${field}`, "may not be specified together with `solution`");
     }

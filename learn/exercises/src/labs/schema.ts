@@ -82,10 +82,10 @@ const step = z.strictObject({
     .record(z.string(), text)
     .default({})
     .describe(
-      "For each question in `ask`, a shell script that prints the answer. `lab test` runs it after the commands in the step's text.",
+      "For each question in `ask`, a shell script that prints the answer. `lab test` runs it after the commands in the step's text. `$printed` has their output, and `$printedBefore` that of the earlier steps, as in `blanks`, `waitBefore` and `claims`.",
     ),
   blanks: z
-    .record(z.string().regex(/^[A-Z]+$/), text)
+    .record(text, text)
     .default({})
     .describe(
       "For each word that the learner must replace in those commands, such as `NAME`, a shell script that prints its replacement.",
@@ -94,6 +94,12 @@ const step = z.strictObject({
     .array(text)
     .default([])
     .describe("Parts of those commands that may fail or hang. All others must succeed."),
+  waitBefore: z
+    .record(text, text)
+    .default({})
+    .describe(
+      "For a part of such a command, a shell script that exits with 0 once the text tells the learner to go on with it.",
+    ),
   solution: text
     .optional()
     .describe(

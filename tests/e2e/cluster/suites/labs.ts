@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { ROOT } from "../../../support/run.ts";
@@ -20,7 +21,7 @@ const runLabTest = (cluster: TestCluster, ...args: string[]) =>
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
     test(`lab ${lab}: each step is completed by its solution, and not before`, async () => {
-      const { code, stdout, stderr } = await runLabTest(cluster, lab, "--timeout", "300");
+      const { code, stdout, stderr } = await runLabTest(cluster, lab);
       assert.equal(code, 0, stdout + stderr);
     });
   }
@@ -41,9 +42,9 @@ export function labInOneTerminal(cluster: TestCluster): void {
 
       for (const server of servers) await cluster.flotilla(["pause", server]);
       let printed = await lab("answer", "page=yes");
-      await eventually(async () => {
+      await eventually("the last step is shown", async () => {
         if (!printed.includes("Step 4 of 4")) printed = await lab("status");
-        assert.match(printed, /Step 4 of 4/);
+        return printed.includes("Step 4 of 4");
       });
       assert.match(printed, /You\s+predicted\s+yes\.\s+In\s+your\s+run\s+it\s+was\s+yes/);
     } finally {

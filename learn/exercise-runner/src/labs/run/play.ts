@@ -5,7 +5,6 @@ import {
   getNamespace,
   gradePredictions,
   isCorrect,
-  type Lab,
   parseChoices,
   type Run,
   replay,
@@ -14,6 +13,7 @@ import {
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
 import { setUpLab, tearDownLab } from "../lab/prepare.ts";
+import type { Scripts } from "../lab/scripts.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
@@ -132,22 +132,25 @@ async function runSteps(
       return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
     }
 
-    falseClaims.push(...(await findFalseClaims(labEnv, lab, claims, tracker.run, signal)));
+    const { values, recorded } = tracker.run;
+    const claimScripts = labEnv.scripts(getNamespace(lab.name), {
+      ...values,
+      ...recorded,
+      ...player.screen,
+    });
+    falseClaims.push(...(await findFalseClaims(clock, claimScripts, claims, tracker.run, signal)));
   }
   return falseClaims.length > 0 ? falseClaims.join("\n") : undefined;
 }
 
 /** Resolves to a description of each claim that doesn't become true. */
 async function findFalseClaims(
-  labEnv: LabEnvironment,
-  lab: Lab,
+  clock: Clock,
+  scripts: Scripts,
   claims: Step["claims"],
-  { values, recorded }: Run,
+  { recorded }: Run,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const { clock } = labEnv.deps;
-  const scripts = labEnv.scripts(getNamespace(lab.name), { ...values, ...recorded });
-
   const problems: string[] = [];
   for (const { says, run } of claims) {
     let output = "";

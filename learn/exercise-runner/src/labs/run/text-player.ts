@@ -11,6 +11,7 @@ import type { LabEnvironment } from "../lab/environment.ts";
 import { mustRun, type ScriptResult, type Scripts } from "../lab/scripts.ts";
 import type { Journal } from "../record/journal.ts";
 import type { ProgressTracker } from "./progress-tracker.ts";
+import { Terminal } from "./terminal.ts";
 
 /** How long a step's probes run before its first command. */
 const WARM_UP_MS = 2000;
@@ -19,16 +20,18 @@ const PATIENCE_MS = 20_000;
 const REPEAT_INTERVAL_MS = 1000;
 /** When a learner presses Ctrl-C in a command that watches or hangs. */
 const INTERRUPT_SECONDS = 5;
-/** How long any other command may take. */
-const COMMAND_TIMEOUT_MS = 180_000;
+/** How long any other command may take. The slowest is `kubeadm upgrade apply`. */
+const COMMAND_TIMEOUT_MS = 600_000;
+/** How long a learner waits for what the text has announced. */
+const WAIT_TIMEOUT_MS = 180_000;
+/** How many characters of output scripts get. They must fit into an environment variable. */
+const MAX_PRINTED = 30_000;
 /** The exit codes of an interrupted command, with the `timeout` of coreutils and of BusyBox. */
 const INTERRUPTED = [124, 143];
 /** The shell's exit code for a command that doesn't exist. */
 const NOT_FOUND = 127;
 
 const WATCHES = /^kubectl\b.* (--watch|-w|watch|logs .*(-f|--follow))( |$)/;
-/** Matches a command that only sets a variable, to a word or to another command's output. */
-const ASSIGNMENT = /^(\w+)=(\S*|"?\$\(.*\)"?)$/;
 
 /**
  * Plays a lab from its text, as a learner with one terminal does: it makes a step's predictions,
@@ -40,8 +43,9 @@ export class TextPlayer {
   private readonly journal: Journal;
   private readonly tracker: ProgressTracker;
   private readonly signal: AbortSignal;
-  /** The terminal's variables. Each command runs in a shell of its own, which would forget them. */
-  private readonly variables: Record<string, string> = {};
+  private readonly terminal: Terminal;
+  /** The end of what the commands of the current step and of the earlier ones have printed. */
+  readonly screen = { printed: "", printedBefore: "" };
 
   constructor(
     labEnv: LabEnvironment,
@@ -55,22 +59,26 @@ export class TextPlayer {
     this.journal = journal;
     this.tracker = tracker;
     this.signal = signal;
+    this.terminal = new Terminal(this.open({}));
   }
 
   /**
    * Plays the current step.
    * @param readingMs how long the learner reads between two blocks
-   * @throws Error if a command fails, if a blank or an entry of `mayFail` is in no command, or if
-   *   the step is done before the learner has reached its last block
+   * @throws Error if a command fails, if the step names a part that is in no command, if it is done
+   *   before the learner has reached its last block, or if it leaves the learner on a node
    */
   async play(step: Step, section: Section, readingMs: number): Promise<void> {
     const { clock } = this.labEnv.deps;
     const index = this.tracker.run.step;
     const blocks = listCommands(section.text);
-    const unused = [...Object.keys(step.blanks), ...step.mayFail].find(
-      (part) => !blocks.flat().some((command) => command.includes(part)),
-    );
+    const parts = [...Object.keys(step.blanks), ...Object.keys(step.waitBefore), ...step.mayFail];
+    const unused = parts.find((part) => !blocks.flat().some((command) => command.includes(part)));
     if (unused) throw new Error(`no command in step "${step.name}" contains "${unused}"`);
+
+    const { screen } = this;
+    screen.printedBefore = (screen.printedBefore + screen.printed).slice(-MAX_PRINTED);
+    screen.printed = "";
 
     const predict = () => {
       for (const { name } of step.predict) this.answer(name, "no idea");
@@ -81,17 +89,34 @@ export class TextPlayer {
 
     for (const [i, commands] of blocks.entries()) {
       await sleep(clock, i === 0 ? WARM_UP_MS : readingMs, this.signal);
-      if (this.tracker.run.step > index) {
-        throw new Error(
-          `step "${step.name}" was done before the learner had typed: ${commands[0]}`,
-        );
+      for (const [j, command] of commands.entries()) {
+        await this.waitBefore(step, command);
+        if (j === 0 && this.tracker.run.step > index) {
+          throw new Error(`step "${step.name}" was done before the learner had typed: ${command}`);
+        }
+        await this.type(step, await this.fillIn(step, command));
       }
-      for (const command of commands) await this.type(step, await this.fillIn(step, command));
+    }
+    if (this.terminal.openedBy) {
+      throw new Error(
+        `step "${step.name}" ends in a shell where \`flotilla lab\` doesn't work: ${this.terminal.openedBy}`,
+      );
     }
 
     if (onlyLooks) predict();
     for (const [question, script] of Object.entries(step.answers)) {
       this.answer(question, await this.findOut(step, question, script));
+    }
+  }
+
+  private async waitBefore(step: Step, command: string): Promise<void> {
+    const { signal } = this;
+    const polling = { timeoutMs: WAIT_TIMEOUT_MS, intervalMs: REPEAT_INTERVAL_MS, signal };
+    for (const [part, script] of Object.entries(step.waitBefore)) {
+      if (!command.includes(part)) continue;
+      const hasHappened = async () => (await this.openForAuthor().run(script)).code === 0;
+      if (await waitFor(this.labEnv.deps.clock, polling, hasHappened)) continue;
+      throw new Error(`in step "${step.name}", the learner waited in vain before: ${command}`);
     }
   }
 
@@ -109,18 +134,13 @@ export class TextPlayer {
   private async type(step: Step, command: string): Promise<void> {
     const mayFail = step.mayFail.some((part) => command.includes(part));
     const isInterrupted = WATCHES.test(command) || (mayFail && command.startsWith("kubectl "));
-    const variable = ASSIGNMENT.exec(command)?.[1];
-    const script = [
-      isInterrupted ? `timeout ${INTERRUPT_SECONDS} ${command}` : command,
-      ...(variable ? [`printf %s "$${variable}"`] : []),
-    ].join("\n");
+    const script = isInterrupted ? `timeout ${INTERRUPT_SECONDS} ${command}` : command;
     const isAcceptable = ({ code }: ScriptResult) =>
       code === 0 ||
       (mayFail && code !== NOT_FOUND) ||
       (isInterrupted && INTERRUPTED.includes(code));
 
-    const { signal } = this;
-    const terminal = this.open(this.variables);
+    const { signal, terminal, screen } = this;
     let result = await terminal.run(script);
     if (!isAcceptable(result)) {
       const polling = { timeoutMs: PATIENCE_MS, intervalMs: REPEAT_INTERVAL_MS, signal };
@@ -136,14 +156,19 @@ export class TextPlayer {
         `in step "${step.name}", this command exited with code ${result.code}: ${command}\n${printed}`,
       );
     }
-    if (variable) this.variables[variable] = result.output;
+    const printed = `${screen.printed}${result.output}${result.errors}`;
+    screen.printed = printed.replaceAll("\0", "").slice(-MAX_PRINTED);
   }
 
   /** Runs one of the author's scripts that print what a learner reads off the screen. */
   private async findOut(step: Step, name: string, script: string): Promise<string> {
-    const { values, recorded } = this.tracker.run;
     const what = `the script for "${name}" in step "${step.name}"`;
-    return (await mustRun(what, script, this.open({ ...values, ...recorded }))).trim();
+    return (await mustRun(what, script, this.openForAuthor())).trim();
+  }
+
+  private openForAuthor(): Scripts {
+    const { values, recorded } = this.tracker.run;
+    return this.open({ ...values, ...recorded, ...this.screen });
   }
 
   private open(variables: Readonly<Record<string, unknown>>): Scripts {
