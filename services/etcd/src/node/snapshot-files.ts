@@ -11,16 +11,12 @@ const KEPT = 2;
 const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
 const TEMP_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
 
-/** Thrown when a snapshot is corrupt. The message names the file and explains how to recover. */
+/** Thrown when a snapshot is corrupt. The message names the file. */
 export class CorruptSnapshotError extends Error {
   override name = "CorruptSnapshotError";
 
   constructor(file: string, what: string, options?: ErrorOptions) {
-    super(
-      `failed to open database: invalid database: ${file}: ${what}. If the cluster has a quorum, remove the member, ` +
-        "wipe its data directory and add it again. Otherwise, restore a backup.",
-      options,
-    );
+    super(`failed to open database: invalid database: ${file}: ${what}`, options);
   }
 }
 

@@ -14,18 +14,12 @@ import {
   type WalOptions,
 } from "./wal.ts";
 
-/**
- * Thrown when the WAL is corrupt. The message names the file and the offset, and explains how to
- * recover.
- */
+/** Thrown when the WAL is corrupt. The message names the file and the offset. */
 export class CorruptLogError extends Error {
   override name = "CorruptLogError";
 
   constructor(file: string, offsetBytes: number, what: string) {
-    super(
-      `${file}: ${what} at offset ${offsetBytes}. This member's WAL is corrupt; remove the member from the cluster, ` +
-        "wipe its data directory and add it again.",
-    );
+    super(`${file}: ${what} at offset ${offsetBytes}. This member's WAL is corrupt`);
   }
 }
 
