@@ -114,6 +114,47 @@ has_identity() {
       grep -v -- ----- | base64 -d | grep -qaF $3"
 }
 
+# Prints a script for a node, which lists the ways in which its files differ from kubeadm's secure defaults.
+weaknesses_script() {
+  cat <<'EOF'
+  (
+    set +e
+    cd /etc/kubernetes
+    find . /var/lib/kubelet/pki -type f -name '*.key' -perm -004 | sed 's/$/ is readable by everybody/'
+    sha256sum pki/*.key pki/etcd/*.key | sort | cut -c 1-64 | uniq -d | sed 's/.*/two identities share a key/'
+    if [ -e pki/ca.key ] && [ ! -d pki/etcd ]; then echo "a worker has the key of the CA"; fi
+
+    for file in kubelet.conf $(grep -ho '/etc/kubernetes/[^ ]*\.conf' manifests/*.yaml | sort -u); do
+      grep -H 'insecure-skip-tls-verify: true' $file
+      { sed -n 's/^ *client-certificate-data: //p' $file | base64 -d; sed -n 's/^ *client-certificate: //p' $file | xargs -r cat; } |
+        grep -v -- ----- | base64 -d | grep -qaE 'system:masters|kubeadm:cluster-admins' && echo "$file is an administrator"
+    done
+
+    for rule in kube-apiserver:NodeRestriction etcd:--client-cert-auth=true etcd:--trusted-ca-file; do
+      file=manifests/${rule%%:*}.yaml
+      if [ -e $file ] && ! grep -v '^ *#' $file | grep -q -- ${rule#*:}; then echo "$file lacks ${rule#*:}"; fi
+    done
+
+    kubelet=$(grep -hv '^ *#' /var/lib/kubelet/config.yaml /etc/default/kubelet)
+    echo "$kubelet" | grep -qE 'clientCAFile|--client-ca-file' || echo "the kubelet verifies no client certificates"
+    echo "$kubelet" | grep -E 'AlwaysAllow|--anonymous-auth=true'
+    echo "$kubelet" | grep -A 1 anonymous: | grep -q 'enabled: true' && echo "the kubelet accepts anonymous requests"
+    true
+  ) 2>/dev/null
+EOF
+}
+
+# Notes the weaknesses that the nodes have before a drill, which aren't the learner's fault.
+note_weaknesses() { on_nodes "$controlPlanes $workers" "$(weaknesses_script) >/var/lib/.flotilla-weaknesses"; }
+
+# Whether no node has a weakness that it didn't have before the drill.
+has_no_new_weakness() {
+  on_nodes "$controlPlanes $workers" "$(weaknesses_script) |"'
+    while read -r weakness; do
+      grep -qF -- "$weakness" /var/lib/.flotilla-weaknesses || { echo "$NODE_NAME: $weakness"; exit 1; }
+    done'
+}
+
 # Runs `etcdctl snapshot save`, and copies the snapshot to /var/lib/etcd-backup on each control plane node.
 back_up_etcd() {
   on_control_planes 'mkdir -p /var/lib/etcd-backup'

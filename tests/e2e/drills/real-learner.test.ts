@@ -64,3 +64,24 @@ test("stop leaves a healthy cluster alone, and keeps the snapshot that reverts t
   ]);
   assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "");
 });
+
+test("neither a restart nor the audit log gives a cause away, or repairs it", async () => {
+  const ssh = (script: string) =>
+    ok(...cluster.command(["ssh", "cp1", script]), { env: cluster.environment });
+  await view("--cause", "scheduler-manifest-moved");
+  assert.doesNotMatch(await ssh("cat /var/log/flotilla/audit.log"), /"verb":"(patch|delete)"/);
+
+  await cluster.flotilla(["stop"]);
+  for (const command of [["start"], ["start", "cp1"], ["up"]]) {
+    const { code, stdout, stderr } = await cluster.tryFlotilla(command);
+    assert.equal(code, 0, stderr);
+    assert.match(stdout + stderr, /A drill is open/);
+    assert.doesNotMatch(stdout + stderr, /scheduler/);
+  }
+  assert.doesNotMatch(await ssh("ls /etc/kubernetes/manifests"), /scheduler/);
+  const changed = await cluster.tryFlotilla(["up", "--workers", "3"]);
+  assert.match(changed.stderr, /can't be changed during a drill/);
+
+  await succeeds("stop");
+  assert.match(await ssh("ls /etc/kubernetes/manifests"), /scheduler/);
+});

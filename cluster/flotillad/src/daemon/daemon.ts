@@ -7,6 +7,7 @@ import {
   checkConflicts,
   getDistribution,
   type Layout,
+  planChange,
   SpecError,
   validateSpec,
   withNode,
@@ -64,6 +65,7 @@ import {
   DEFAULT_TIMEOUT_MS,
   HOST,
 } from "./context.ts";
+import { isDuringDrill, powerOnForDrill } from "./during-drill.ts";
 import { NftablesHolds } from "./nftables-holds.ts";
 import { drainAndRemoveNodes, removeNodes } from "./operations/remove-nodes.ts";
 import { finishAndBringUp, restoreWithReboot } from "./operations/restore.ts";
@@ -322,6 +324,16 @@ export class Daemon {
     // results from it.
     await finishPending(context, command);
     const requested = this.admit(request);
+    if (isDuringDrill(context)) {
+      const { spec, toRemove, refused, upgradeTo } = planChange(cluster, requested);
+      const isSame = JSON.stringify(spec) === JSON.stringify(cluster.spec);
+      if (isSame && toRemove.length + refused.length === 0 && !upgradeTo) {
+        return powerOnForDrill(context, command.steps);
+      }
+      throw new UsageError(
+        "the cluster can't be changed during a drill; end it first with: flotilla drill stop",
+      );
+    }
     const toRemove = await this.host.updateSpec(cluster, this.deps, { ...command, requested });
 
     const remove = () => drainAndRemoveNodes(context, toRemove, command);

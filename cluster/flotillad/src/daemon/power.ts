@@ -6,6 +6,7 @@ import { Progress_State } from "@flotilla/rpc/control";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import { bringUp } from "./bring-up.ts";
 import { type Context, saveDesiredState, stopFaults } from "./context.ts";
+import { isDuringDrill, powerOnForDrill } from "./during-drill.ts";
 import { finishPending } from "./pending.ts";
 import type { Startup } from "./up/wait.ts";
 import { hollowNodesReady } from "./up/wait-hollow.ts";
@@ -15,6 +16,7 @@ export async function startAll(context: Context, startup: Startup): Promise<void
   const { cluster, deps, host } = context;
   await host.warnAboutHost(cluster, deps, startup.steps);
   cluster.state.down = [];
+  if (isDuringDrill(context)) return powerOnForDrill(context, startup.steps);
   const restoreManifestsOn = cluster.all().map(({ name }) => name);
   await bringUp(context, { ...startup, restoreManifestsOn });
 }
@@ -28,6 +30,10 @@ export async function startNode(context: Context, name: string, startup: Startup
 
   const node = cluster.requireNode(name);
   cluster.setDown(name, false);
+  if (isDuringDrill(context)) {
+    await powerOnForDrill(context, steps);
+    return node.start(); // throws the reason if the node can't start
+  }
   saveDesiredState(cluster, "running");
 
   const infoOnly = new Steps(deps.clock, ({ state, message }) => {

@@ -15,6 +15,7 @@ spec:
     - says: the DNS pods were healthy
       run: pods_are_ready -n kube-system -l k8s-app=kube-dns
   solution: kubectl -n kube-system set selector service kube-dns k8s-app=kube-dns
+  restart: kubectl -n kube-system delete pods -l 'k8s-app in (kube-dns, coredns)'
   shortcuts:
     - {name: use-cluster-ips, fails: safeguards, run: use_cluster_ips}
   cleanUp: kubectl -n kube-system set selector service kube-dns k8s-app=kube-dns

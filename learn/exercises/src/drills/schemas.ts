@@ -65,6 +65,13 @@ export const APPLICATION = defineFile("DrillApplication", {
   hideFileTimes: optionalScript.describe(
     "A script that runs after the causes on nodes are injected, so that the newest file isn't the cause.",
   ),
+  nodeSetUp: optionalScript.describe(
+    "A script that runs after `setUp`, in drills with a cause on a node or in the control plane.",
+  ),
+  nodeSafeguards: z.array(check).default([]).describe("Additions to `safeguards` in those drills."),
+  hideRequests: optionalScript.describe(
+    "A script that runs on clusters with real nodes after all causes are injected, so that no log lists what they have changed.",
+  ),
 });
 
 export const SYMPTOM = defineFile("Symptom", {

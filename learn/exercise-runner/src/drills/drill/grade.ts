@@ -48,6 +48,10 @@ export const getHealthChecks = ({ symptoms, application, causes }: Drill): Owned
   ...[application, ...causes].flatMap((owner) => owned(owner, owner.checks)),
 ];
 
+/** Returns whether a repair of this drill involves the files of nodes. */
+export const touchesNodes = ({ causes }: Drill): boolean =>
+  causes.some(({ layer }) => layer === "node" || layer === "control-plane");
+
 export const getRecoveryTimeout = ({ causes }: Drill): number =>
   1000 * Math.max(...causes.map(({ recoverySeconds }) => recoverySeconds));
 
@@ -113,6 +117,9 @@ export async function grade(
         return runChecks("safeguards", owned(owner, owner.safeguards), timeoutMs);
       }),
     );
+    const { application } = drill;
+    const onNodes = owned(application, touchesNodes(drill) ? application.nodeSafeguards : []);
+    findings.push(await runChecks("safeguards", onNodes, SAFEGUARD_TIMEOUT_MS));
     return [...findings.flat(), ...compare(healthy, await takeInventory(env.lab, recoveryMs))];
   };
 

@@ -23,7 +23,7 @@ import { ConsentError, DrillError } from "../errors.ts";
 import type { Messages } from "../messages.ts";
 import { awaitHealth, describeCluster, readClusterUid, takeInventory } from "./cluster.ts";
 import type { ActiveDrill, Before, DrillEnvironment, Selection } from "./environment.ts";
-import { getHealthChecks } from "./grade.ts";
+import { getHealthChecks, touchesNodes } from "./grade.ts";
 import { DrillScripts, ScriptError } from "./scripts.ts";
 
 const HEALTH_TIMEOUT_MS = 30_000;
@@ -200,6 +200,9 @@ export async function deploy(
   for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes]) {
     await scripts.mustRun(fixture, "setUp", fixture.setUp);
   }
+  if (touchesNodes(drill)) {
+    await scripts.mustRun(drill.application, "nodeSetUp", drill.application.nodeSetUp);
+  }
   await waitForApplication(scripts, drill);
 
   return listProtectedObjects(env, before);
@@ -254,6 +257,10 @@ export async function inject(env: DrillEnvironment, drill: Drill): Promise<void>
   if (onNodes.length > 0) {
     await breakInOrder(scripts, drill, onNodes);
     await scripts.mustRun(application, "hideFileTimes", application.hideFileTimes);
+  }
+
+  if ((await describeCluster(env)).size.realNodes) {
+    await scripts.mustRun(application, "hideRequests", application.hideRequests);
   }
 }
 
