@@ -28,6 +28,7 @@ export function createApiReader(deps: {
     csiDriver: objects.csiDriver,
     attachment: objects.attachment,
     token: tokens.get,
+    register: (pod) => objects.expire(pod.metadata.namespace),
     forget: (uid) => tokens.forget(uid),
     async services(pod) {
       // A static pod may be the API server itself, so it can't wait for the API.
@@ -68,5 +69,6 @@ export const standaloneApiReader: ApiReader = {
   token: async (_pod: Pod) => {
     throw new Error("cannot request a token without an API server");
   },
+  register() {},
   forget() {},
 };

@@ -29,6 +29,17 @@ test("concurrent calls share one request, and later calls see changes", async ()
   assert.equal(await read(), "2");
 });
 
+test("a pod that is added right after a change sees it", async () => {
+  const { api, cache, read } = setUp();
+  await read();
+  const patch = { type: "merge", body: { data: { a: "2" } } } as const;
+  await api.patch(ConfigMaps, "c", patch, { namespace: "n" });
+  cache.expire("other");
+  assert.equal(await read(), "1");
+  cache.expire("n");
+  assert.equal(await read(), "2");
+});
+
 test("the cached object is used while the API server is down, and without one the call fails", async () => {
   const { clock, api, cache, read } = setUp();
   await read();

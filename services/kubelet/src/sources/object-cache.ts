@@ -17,9 +17,7 @@ import {
 import { type Clock, raceTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
-/**
- * How long a result is cached. It is short, because a pod that starts after a change must see it.
- */
+/** How long a result is cached. It is short, because a container that restarts must see a change. */
 const TTL_MS = 500;
 /**
  * How long to wait for the API server if a stale object is cached. It is short, because containers
@@ -29,6 +27,7 @@ const STALE_FALLBACK_TIMEOUT_MS = 1_000;
 const MAX_ENTRIES = 2_000;
 
 interface Entry {
+  namespace: string | undefined;
   atMs: number;
   result: Promise<unknown>;
   /** The last version of the object. Undefined if it has never been found. */
@@ -63,6 +62,16 @@ export class ObjectCache {
   volume = (name: string): Promise<PersistentVolume | undefined> =>
     this.get(PersistentVolumes, undefined, name);
 
+  /**
+   * Makes the next call for each object of a namespace ask the API server. A new pod must see what
+   * was changed before it was created (upstream: `objectStore.AddReference`).
+   */
+  expire(namespace: string | undefined): void {
+    for (const entry of this.entries.values()) {
+      if (entry.namespace === namespace) entry.atMs = Number.NEGATIVE_INFINITY;
+    }
+  }
+
   private get<T>(
     type: ResourceType<T>,
     namespace: string | undefined,
@@ -72,7 +81,7 @@ export class ObjectCache {
     const atMs = this.clock.monotonic();
     const known = this.entries.get(key);
     if (known && atMs - known.atMs < TTL_MS) return known.result as Promise<T | undefined>;
-    const entry: Entry = { atMs, last: known?.last, result: Promise.resolve() };
+    const entry: Entry = { namespace, atMs, last: known?.last, result: Promise.resolve() };
     const result = this.fetch(entry, type, namespace, name);
     entry.result = result;
     this.entries.delete(key); // the map is sorted by age, so the entry moves to its end

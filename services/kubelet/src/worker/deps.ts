@@ -60,6 +60,8 @@ export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
   pullSecrets(pod: Pod): Promise<Secret[]>;
   token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string>;
+  /** Called when a pod is added, so that it gets no object that was read before. */
+  register(pod: Pod): void;
   /** Called when a pod is removed, so that its tokens can be dropped. */
   forget(uid: string): void;
 }

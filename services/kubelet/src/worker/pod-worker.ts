@@ -84,6 +84,7 @@ export class PodWorker {
   }
 
   start(): void {
+    this.deps.api.register(this.pod);
     void this.run();
   }
 
