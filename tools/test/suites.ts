@@ -18,7 +18,7 @@ export const SUITES = {
   envtest: "the binaries of `flotilla envtest`, started as controller-runtime starts them",
   failures: "a few failures, against the recording of what upstream's clients see",
   federation: "several clusters under one API",
-  "getting-started": "the commands of docs/getting-started.md, and three public tutorials",
+  "getting-started": "the commands of our tutorials, and three public tutorials",
   helm: "the Helm chart, installed in a Flotilla cluster",
   hosts: "init, join and reset on several hosts",
   image: "deploy/Dockerfile, built without Docker Hub",

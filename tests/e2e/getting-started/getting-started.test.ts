@@ -2,14 +2,15 @@
 // `npm test -- --suite getting-started` runs it.
 // Requires: curl
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
-import { ok, ROOT } from "../../support/run.ts";
+import { ok } from "../../support/run.ts";
+import { readBlocks } from "./guide.ts";
 
 const IMAGE = "web:1";
 const BODY = "hello from the pod";
@@ -25,15 +26,6 @@ const EXPECTED: [command: RegExp, output: RegExp][] = [
   [/^\.\/flotilla open/, /http:\/\//],
   [/^\.\/flotilla status/, /leader/],
 ];
-
-/** Returns the lines of the code blocks in a section of the guide. */
-function readCommands(heading: string): string[] {
-  const sections = readFileSync(join(ROOT, "docs/getting-started.md"), "utf8").split(/^## /m);
-  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
-  return [...section.matchAll(/^```\w*\n(.*?)^```/gms)].flatMap(([, block = ""]) =>
-    block.trim().split("\n"),
-  );
-}
 
 test("the commands of the getting started guide work on Linux", async (t) => {
   const cluster = new TestCluster("e2e-guide");
@@ -52,7 +44,7 @@ test("the commands of the getting started guide work on Linux", async (t) => {
   const shell = (command: string) =>
     ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeoutMs: 1_200_000 });
 
-  const [start, ...commands] = readCommands("On Linux");
+  const [start, ...commands] = readBlocks("getting-started.md", "On Linux").join("\n").split("\n");
   assert.equal(start, "npm start");
   for (const [pattern] of EXPECTED) {
     assert.ok(
