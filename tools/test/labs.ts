@@ -1,11 +1,12 @@
-// `npm test -- --labs [LAB...]` creates a cluster, runs the solutions of all labs or of the given
+// `npm test -- --labs [LAB...]` creates a cluster, plays all labs or the given
 // ones, and deletes the cluster. --in-browser uses the playground's cluster, in Node.js or, with --chromium
 // or --firefox, in a real browser.
 // --in-docker uses a cluster in Docker Compose.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { helm } from "@flotilla/testing/clients.ts";
 import { buildComponents, type Log } from "../lib/command.ts";
 import { installClusterTools } from "../lib/host.ts";
 import { ROOT } from "../lib/repository.ts";
@@ -30,7 +31,13 @@ export function testLabs(args: string[], log: Log): number {
   buildComponents();
 
   const home = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
-  const env = { ...process.env, FLOTILLA_HOME: home, KUBECONFIG: join(home, "kubeconfig") };
+  const env = {
+    ...process.env,
+    FLOTILLA_HOME: home,
+    KUBECONFIG: join(home, "kubeconfig"),
+    // The pinned Helm only exists for amd64. Elsewhere, the lab that needs it says so.
+    ...(process.arch === "x64" && { PATH: `${process.env["PATH"]}:${dirname(helm())}` }),
+  };
   const flotilla = (...command: string[]) =>
     spawnSync(join(ROOT, "flotilla"), [...command, "--name", "labs"], { stdio: "inherit", env })
       .status ?? 1;

@@ -34,7 +34,7 @@ const USAGE = `Usage:
   npm test -- --only STAGE,...    some stages: ${STAGES.join(", ")}
   npm test -- --suite NAME,...    these suites, or all with --suite all
   npm test -- --labs [--in-docker | --in-browser [--chromium | --firefox]] [LAB...]
-                                  the solutions of all labs, or of these
+                                  play all labs, or these
   npm test -- --drills [CAUSE | TOPIC...] [--seed N] [--only solution | shortcuts] [--combinations N]
                                   the proofs of all causes that need no real node, or of these
 
