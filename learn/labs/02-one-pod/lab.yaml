@@ -13,7 +13,9 @@ spec:
   observe: [pods]
   steps:
     - name: create
-      done: pods.named('pair').is('Ready') && pods.named('pair').status.containerStatuses.size() == 2
+      done: |
+        pods.named('pair').is('Ready') &&
+        pods.named('pair').spec.containers.filter(c, c.volumeMounts.exists(m, m.mountPath == '/notes')).size() == 2
       claims:
         - says: should say `2/2` and `Running`
           run: kubectl get pods | grep -q '^pair  *2/2  *Running'

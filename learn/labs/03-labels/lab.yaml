@@ -10,7 +10,7 @@ spec:
   values:
     app: [shop, news, mail, wiki, forum]
     replicas: [2, 3]
-  observe: [pods]
+  observe: [pods, events]
   setUp: |
     kubectl create deployment $app --image=lab/web:v1 --replicas=$replicas
     kubectl rollout status deployment/$app --timeout=120s
@@ -49,6 +49,7 @@ spec:
         - {name: after, is: recorded.remaining}
       record:
         - {name: remaining, value: pods.alive().size(), when: "pods.alive().all(p, 'app' in p.metadata.labels) && pods.ready() <= my.replicas"}
+      done: events.exists(e, e.reason == 'SuccessfulDelete')
       claims:
         - says: so it deleted one pod
           run: |

@@ -10,7 +10,7 @@ spec:
   values:
     app: [shop, news, mail, wiki, forum]
     bad: [v7, v8, v9]
-  observe: [pods]
+  observe: [pods, replicasets]
   setUp: |
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
@@ -45,6 +45,7 @@ spec:
           when: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
         - {name: served, value: probe.site.ok}
         - {name: lost, value: probe.site.failed}
+      done: replicasets.exists(r, r.spec.template.spec.containers[0].image == 'lab/web:v1')
       claims:
         - says: each old pod keeps serving for two seconds after SIGTERM
           run: |

@@ -19,7 +19,11 @@ spec:
   steps:
     - name: expose
       record:
-        - {name: address, value: services.named(my.app).spec.clusterIP, when: "services.named(my.app).spec.type == 'NodePort'"}
+        - name: address
+          value: services.named(my.app).spec.clusterIP
+          when: >-
+            services.exists(s, s.metadata.name == my.app && s.spec.type == 'NodePort' && s.spec.selector.app == my.app &&
+            s.spec.ports[0].port == 80 && s.spec.ports[0].targetPort == 80)
       ask:
         - {name: address, is: recorded.address}
       answers:
@@ -61,7 +65,11 @@ spec:
       command: |
         kubectl exec deployment/visitor -- nslookup $app-pods.lab-services.svc.cluster.local | sed '1,/^$/d' | grep -c ^Address
       record:
-        - {name: addresses, value: int(output), when: "services.named(my.app + '-pods').spec.clusterIP == 'None' && int(output) > 0"}
+        - name: addresses
+          value: int(output)
+          when: >-
+            services.exists(s, s.metadata.name == my.app + '-pods' && s.spec.clusterIP == 'None' && s.spec.selector.app == my.app) &&
+            int(output) > 0
       claims:
         - says: one for each ready pod
           run: |

@@ -51,6 +51,7 @@ spec:
           when: >-
             pods.ready() == nodes.size() && pods.size() == nodes.size() && pods.all(p,
             p.metadata.labels['controller-revision-hash'] == pods[0].metadata.labels['controller-revision-hash'])
+      done: nodes.named('cp1').spec.taints.exists(t, t.key == recorded.taint)
 
     - name: cordon
       predict:

@@ -21,7 +21,9 @@ spec:
       predict:
         - {name: pods, is: recorded.pods}
       record:
-        - {name: hard, value: "int(resourcequotas[0].status.hard.pods)", when: "resourcequotas[0].status.hard.pods == string(my.limit)"}
+        - name: hard
+          value: my.limit
+          when: "resourcequotas.exists(q, q.status.hard.exists(key, key in ['pods', 'count/pods'] && q.status.hard[key] == string(my.limit)))"
         - {name: pods, value: pods.ready(), when: "pods.ready() == my.limit && replicasets.exists(r, r.is('ReplicaFailure'))"}
       ask:
         - {name: quota, is: "'small'"}
@@ -51,7 +53,11 @@ spec:
     - name: allow
       predict:
         - {name: secrets, is: recorded.secrets}
+      # It prints nothing while the binding grants too much, or to too many.
       command: |
+        if kubectl auth can-i list pods -n default --as=system:serviceaccount:$namespace:$who >/dev/null ||
+          kubectl auth can-i delete pods --as=system:serviceaccount:$namespace:$who >/dev/null ||
+          kubectl auth can-i list pods --as=system:serviceaccount:$namespace:default >/dev/null; then exit 0; fi
         kubectl auth can-i list pods --as=system:serviceaccount:$namespace:$who || true
         kubectl auth can-i list secrets --as=system:serviceaccount:$namespace:$who || true
       record:
@@ -68,7 +74,11 @@ spec:
       command: |
         kubectl exec deployment/$app -- timeout 3 wget -qO- http://$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')/ >/dev/null 2>&1 && echo open || echo closed
       record:
-        - {name: closed, value: output, when: networkpolicies.size() > 0 && output == 'closed'}
+        - name: closed
+          value: output
+          when: >-
+            output == 'closed' &&
+            networkpolicies.exists(p, p.spec.?podSelector.orValue({}).size() == 0 && 'Ingress' in p.spec.policyTypes && !has(p.spec.ingress))
       mayFail: [wget]
       claims:
         - says: A pod can always reach itself

@@ -15,6 +15,7 @@ spec:
       record:
         - {name: uid, value: pods.named('db-0').metadata.uid, when: pods.named('db-0').is('Ready')}
         - {name: claim, value: "persistentvolumeclaims.filter(c, c.status.phase == 'Bound')[0].metadata.name"}
+        - {name: claimUid, value: persistentvolumeclaims.named(recorded.claim).metadata.uid}
 
     - name: write
       command: kubectl exec db-0 -- cat /data/note /tmp/note
@@ -50,4 +51,4 @@ spec:
 
     - name: again
       command: kubectl exec db-0 -- cat /data/note
-      done: output == my.word && statefulsets.size() == 1
+      done: output == my.word && statefulsets.size() == 1 && persistentvolumeclaims.named(recorded.claim).metadata.uid == recorded.claimUid

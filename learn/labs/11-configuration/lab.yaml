@@ -45,7 +45,9 @@ spec:
 
     - name: restart
       command: kubectl exec deployment/shop -- sh -c 'echo "$LANGUAGE"'
-      done: output == my.language
+      done: |
+        output == my.language &&
+        !pods.alive().exists(p, p.spec.containers[0].?env.orValue([]).exists(e, e.name == 'LANGUAGE' && has(e.value)))
 
     - name: secret
       ask:

@@ -68,9 +68,11 @@ spec:
       record:
         - {name: place, value: pods.named('db-0').spec.nodeName, when: "pods.named('db-0').metadata.uid != recorded.uid && pods.named('db-0').is('Ready')"}
         - {name: secondUid, value: pods.named('db-0').metadata.uid}
+      done: nodes.named(recorded.lost).spec.taints.exists(t, t.key == 'node.kubernetes.io/out-of-service')
 
     - name: again
       record:
         - {name: silent, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.place && n.state != 'running')"}
         - {name: movedAfter, value: now - at.silent, when: "pods.named('db-0').metadata.uid != recorded.secondUid && pods.named('db-0').is('Ready')", compare: 25}
         - {name: fenced, value: "nodeStatuses.exists(n, n.name == recorded.place && n.state != 'running' && n.state != 'paused')"}
+      done: recorded.fenced

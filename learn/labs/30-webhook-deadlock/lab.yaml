@@ -59,3 +59,4 @@ spec:
       record:
         - {name: open, value: "true", when: "'unguarded' in namespaces.named('lab-webhook-deadlock').metadata.labels"}
         - {name: ready, value: pods.ready(), when: pods.ready() > 0}
+      done: namespaces.filter(n, 'unguarded' in n.metadata.labels).size() == 1

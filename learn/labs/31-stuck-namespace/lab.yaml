@@ -53,4 +53,6 @@ spec:
           run: flotilla why namespace/lab-old-project | grep -q $group.lab.example
 
     - name: repair
-      done: "!namespaces.exists(n, n.metadata.name == 'lab-old-project')"
+      done: |
+        !namespaces.exists(n, n.metadata.name == 'lab-old-project') &&
+        !apiservices.exists(s, s.metadata.name == 'v1.' + my.group + '.lab.example' && !s.is('Available'))

@@ -68,7 +68,11 @@ spec:
         - {name: failsProbed, is: recorded.lostProbed > 0}
       record:
         - {name: oldProbed, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
-        - {name: doneProbed, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldProbed) && has(p.spec.containers[0].readinessProbe))"}
+        - name: doneProbed
+          value: "true"
+          when: >-
+            pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldProbed) &&
+            p.spec.containers[0].readinessProbe.?exec.command.orValue(['wget']).join(' ').matches('wget|nc '))
         - {name: lostProbed, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.doneProbed + 4.0}
       claims:
         - says: The process exited with requests in flight
@@ -81,7 +85,12 @@ spec:
         - {name: failsHooked, is: recorded.lostHooked > 0}
       record:
         - {name: oldHooked, value: "pods.map(p, p.metadata.name)", when: probe.a.ok > 0}
-        - {name: doneHooked, value: "true", when: "pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldHooked) && has(p.spec.containers[0].lifecycle.preStop))"}
+        - name: doneHooked
+          value: "true"
+          when: >-
+            pods.size() == 2 && pods.ready() == 2 && pods.all(p, !(p.metadata.name in recorded.oldHooked) &&
+            has(p.spec.containers[0].readinessProbe) &&
+            p.spec.containers[0].lifecycle.preStop.?exec.command.orValue(['sleep']).join(' ').contains('sleep'))
         - {name: lostHooked, value: "probe.a.failed + probe.b.failed + probe.c.failed + probe.d.failed + probe.e.failed + probe.f.failed + probe.g.failed + probe.h.failed", when: now > at.doneHooked + 4.0}
       claims:
         - says: came from the old template, which had no hook

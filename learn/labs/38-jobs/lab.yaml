@@ -15,7 +15,7 @@ spec:
       predict:
         - {name: left, is: recorded.left}
       record:
-        - {name: left, value: pods.size(), when: "jobs.named('resize').is('Complete')"}
+        - {name: left, value: pods.size(), when: "jobs.exists(j, j.metadata.name == 'resize' && j.is('Complete') && j.spec.completions == my.parts && j.spec.parallelism == 2)"}
       claims:
         - says: are still there, as `Completed`
           run: |
@@ -38,7 +38,8 @@ spec:
 
     - name: schedule
       record:
-        - {name: job, value: "jobs.filter(j, j.metadata.name.startsWith('report-') && j.is('Complete'))[0].metadata.name"}
+        - {name: job, value: "jobs.filter(j, j.metadata.name.matches('^report-[0-9]+$') && j.is('Complete'))[0].metadata.name"}
+      done: cronjobs.named('report').spec.schedule.matches('^[*](/1)? ')
       ask:
         - {name: owner, is: "'Job'"}
       answers:
@@ -52,7 +53,9 @@ spec:
             [ $(($(date +%s) / 60 - ${job#report-})) -le 2 ]
 
     - name: suspend
-      done: "cronjobs.named('report').spec.suspend && jobs.named('by-hand').is('Complete')"
+      done: |
+        cronjobs.named('report').spec.suspend && jobs.named('by-hand').is('Complete') &&
+        jobs.named('by-hand').spec.template.spec.containers[0].command == cronjobs.named('report').spec.jobTemplate.spec.template.spec.containers[0].command
       claims:
         - says: has a SUSPEND column
           run: kubectl get cronjobs | grep -q SUSPEND

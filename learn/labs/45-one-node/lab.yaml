@@ -10,24 +10,23 @@ spec:
   images: [web]
   values:
     app: [shop, news, mail, wiki]
-  observe: [pods, nodes]
+  observe: [pods, nodes, services]
   # The pods start while only one worker has room.
   setUp: |
     kubectl get nodes -l '!node-role.kubernetes.io/control-plane' --field-selector=spec.unschedulable=false -o name | sed 's|.*/||' > workers
-    head -1 workers > worker
     trap 'kubectl uncordon $(tail -n +2 workers)' EXIT
     kubectl cordon $(tail -n +2 workers)
     kubectl create deployment $app --image=lab/web:v1 --replicas=4
     kubectl expose deployment $app --port=80
+    kubectl get service $app -o jsonpath='{.spec.clusterIP}' > address
     kubectl rollout status deployment/$app --timeout=120s
   steps:
     - name: predict
       predict:
         - {name: survives, is: recorded.answers}
-      command: kubectl get service $app -o jsonpath='{.spec.clusterIP}' | tee address
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
-        - {name: address, value: output, when: "output != ''"}
+        - {name: address, value: services.named(my.app).spec.clusterIP}
 
     - name: trigger
       # How many of twelve requests succeed.

@@ -103,7 +103,7 @@ const step = z.strictObject({
   solution: text
     .optional()
     .describe(
-      "A shell script that `lab test` runs instead of the commands in the step's text. In it, `answer NAME=VALUE` answers a question.",
+      "A shell script that `lab test` runs instead of the commands in the step's text. It may have the text's placeholders, and `answer NAME=VALUE` answers a question.",
     ),
   claims: z
     .array(claim)

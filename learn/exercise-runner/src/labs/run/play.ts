@@ -86,7 +86,8 @@ async function runSteps(
   const falseClaims: string[] = [];
 
   const runScript = async (name: string, solution: string) => {
-    const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
+    const script = `${ANSWER}${fill(solution, tracker.run, "en")}`;
+    const { code, output, errors } = await scripts.run(script, signal);
     if (code !== 0) {
       const printed = (errors || output).trim();
       throw new Error(`the solution of step "${name}" exited with code ${code}: ${printed}`);
