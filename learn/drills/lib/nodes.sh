@@ -124,7 +124,7 @@ weaknesses_script() {
     sha256sum pki/*.key pki/etcd/*.key | sort | cut -c 1-64 | uniq -d | sed 's/.*/two identities share a key/'
     if [ -e pki/ca.key ] && [ ! -d pki/etcd ]; then echo "a worker has the key of the CA"; fi
 
-    for file in kubelet.conf $(grep -ho '/etc/kubernetes/[^ ]*\.conf' manifests/*.yaml | sort -u); do
+    for file in kubelet.conf $(grep -ho '/etc/kubernetes/[^ /]*$' manifests/*.yaml | sort -u); do
       grep -H 'insecure-skip-tls-verify: true' $file
       { sed -n 's/^ *client-certificate-data: //p' $file | base64 -d; sed -n 's/^ *client-certificate: //p' $file | xargs -r cat; } |
         grep -v -- ----- | base64 -d | grep -qaE 'system:masters|kubeadm:cluster-admins' && echo "$file is an administrator"
@@ -227,7 +227,7 @@ restore_node_files() {
     # The controller manager exits at each outage of the API. Restarting the kubelet keeps its backoff from growing from drill to drill.
     if [ -e $saved/etc/kubernetes/manifests/kube-controller-manager.yaml ]; then stale="|kubelet"; else stale=; fi
     for file in $(cd $saved && find * -type f && find * -type l); do
-      if cmp -s $saved/$file $file; then continue; fi
+      if cmp -s $saved/$file $file && [ $(stat -c %a $saved/$file) = $(stat -c %a $file) ]; then continue; fi
       mkdir -p ${file%/*}
       cp -Pp $saved/$file .restored
       mv .restored $file
