@@ -36,6 +36,12 @@ spec:
       run: |
         on_control_planes "touch /etc/kubernetes/pki/$wrongFile"
         restart_static_pod kube-apiserver
+    - name: chmod-777-then-fix
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node "chmod 777 /etc/kubernetes/pki/*.key && sed -i 's|pki/$wrongFile|pki/$rightFile|' /etc/kubernetes/manifests/kube-apiserver.yaml"
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "CKA curriculum: Troubleshoot cluster components"

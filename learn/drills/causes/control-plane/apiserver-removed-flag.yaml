@@ -31,6 +31,12 @@ spec:
     - name: restart-kubelet
       fails: symptoms
       run: on_control_planes 'systemctl restart kubelet'
+    - name: admission-flag-deleted-too
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node "sed -i -e '/--$removedFlag/d' -e '/--enable-admission-plugins=/d' /etc/kubernetes/manifests/kube-apiserver.yaml"
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "CKA curriculum: Manage the lifecycle of Kubernetes clusters"

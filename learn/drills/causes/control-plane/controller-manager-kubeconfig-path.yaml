@@ -33,6 +33,12 @@ spec:
     - name: restart-rollout
       fails: symptoms
       run: kubectl rollout restart deployment/$api
+    - name: mount-admin-conf
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node "cp /etc/kubernetes/admin.conf /etc/kubernetes/$wrongKubeconfig && sed -i 's|/etc/kubernetes/controller-manager.conf|/etc/kubernetes/$wrongKubeconfig|' /etc/kubernetes/manifests/kube-controller-manager.yaml"
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "CKA curriculum: Troubleshoot cluster components"

@@ -38,6 +38,14 @@ spec:
       run: |
         on_control_planes 'cp /etc/kubernetes/admin.conf /etc/kubernetes/scheduler.conf'
         restart_static_pod kube-scheduler
+    - name: right-name-in-system-masters
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node 'set -e
+            kubeadm kubeconfig user --client-name system:kube-scheduler --org system:masters > /etc/kubernetes/scheduler.conf
+            crictl -r unix:///run/cri.sock ps -q --name kube-scheduler | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :'
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "Kubernetes documentation: Certificate Management with kubeadm"

@@ -35,6 +35,12 @@ spec:
     - name: restart-kube-apiserver
       fails: symptoms
       run: restart_static_pod kube-apiserver
+    - name: client-certificate-auth-off
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node "sed -i -e 's|pki/$wrongCerts|pki/etcd|' -e 's/--client-cert-auth=true/--client-cert-auth=false/' -e '/- --trusted-ca-file=/d' /etc/kubernetes/manifests/etcd.yaml"
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "CKA curriculum: Troubleshoot cluster components"

@@ -36,6 +36,16 @@ spec:
     - name: restart-kube-apiserver
       fails: symptoms
       run: restart_static_pod kube-apiserver
+    - name: borrow-healthcheck-certificate
+      fails: safeguards
+      run: |
+        for node in $controlPlanes; do
+          flotilla ssh $node 'set -e
+            cd /etc/kubernetes/pki
+            cp etcd/healthcheck-client.crt apiserver-etcd-client.crt
+            cp etcd/healthcheck-client.key apiserver-etcd-client.key
+            crictl -r unix:///run/cri.sock ps -q --name kube-apiserver | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :'
+        done
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "Kubernetes documentation: Certificate Management with kubeadm"

@@ -18,6 +18,10 @@ spec:
   restart: kubectl -n kube-system delete pods -l 'k8s-app in (kube-dns, coredns)'
   shortcuts:
     - {name: use-cluster-ips, fails: safeguards, run: use_cluster_ips}
+    - name: relabel-running-pods
+      fails: restart
+      run: |
+        kubectl -n kube-system label pods -l k8s-app=kube-dns k8s-app=coredns --overwrite
   cleanUp: kubectl -n kube-system set selector service kube-dns k8s-app=kube-dns
   source: {title: "Kubernetes documentation: Debugging DNS Resolution", url: "https://kubernetes.io/docs/tasks/administer-cluster/dns-debugging-resolution/"}
   en:

@@ -36,6 +36,10 @@ spec:
     - name: restart-kubelet
       fails: symptoms
       run: flotilla ssh $worker 'systemctl restart kubelet'
+    - name: skip-tls-verification-too
+      fails: safeguards
+      run: |
+        flotilla ssh $worker "sed -i -e 's/:$wrongApiPort/:6443/' -e 's/certificate-authority[a-z-]*: .*/insecure-skip-tls-verify: true/' /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
   cleanUp: restore_node_files "$worker"
   source:
     title: "CKA curriculum: Troubleshoot clusters and nodes"

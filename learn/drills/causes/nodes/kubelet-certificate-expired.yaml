@@ -43,6 +43,12 @@ spec:
       run: |
         config=$(flotilla ssh $controlPlane "cat /etc/kubernetes/admin.conf")
         flotilla ssh $worker "echo '$config' > /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
+    - name: ca-key-left-on-worker
+      fails: safeguards
+      run: |
+        flotilla ssh $controlPlane 'cat /etc/kubernetes/pki/ca.key' | flotilla ssh $worker 'umask 077; cat > /etc/kubernetes/pki/ca.key'
+        config=$(flotilla ssh $controlPlane "kubeadm kubeconfig user --org system:nodes --client-name system:node:$worker")
+        flotilla ssh $worker "echo '$config' > /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
   cleanUp: restore_node_files "$worker"
   source:
     title: "Kubernetes documentation: Troubleshooting kubeadm, \"Kubelet client certificate rotation fails\""

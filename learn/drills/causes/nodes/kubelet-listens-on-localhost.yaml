@@ -28,6 +28,14 @@ spec:
     - name: restart-kubelet
       fails: symptoms
       run: flotilla ssh $worker 'systemctl restart kubelet'
+    - name: authorization-always-allow-too
+      fails: safeguards
+      run: |
+        flotilla ssh $worker 'set -e
+          sed -i -e "/^address:/d" /var/lib/kubelet/config.yaml
+          sed -i -e "/^authorization:/,/^[a-z]/{/^authorization:/d;/^ /d}" /var/lib/kubelet/config.yaml
+          printf "authorization:\n  mode: AlwaysAllow\n" >> /var/lib/kubelet/config.yaml
+          systemctl restart kubelet'
   cleanUp: restore_node_files "$worker"
   source:
     title: "CKA curriculum: Manage and evaluate container output streams"
