@@ -21,16 +21,13 @@ const COMPONENT_USER_AGENT = "flotilla";
  * show.
  */
 export function requestEvent(line: string, node: string): ClusterEvent | undefined {
-  const {
-    auditID,
-    stage,
-    verb,
-    user,
-    userAgent = "",
-    objectRef,
-    responseStatus,
-    ...times
-  } = JSON.parse(line) as AuditEvent;
+  let event: AuditEvent;
+  try {
+    event = JSON.parse(line);
+  } catch {
+    return undefined; // a drill has erased this entry, or a power failure has torn it
+  }
+  const { auditID, stage, verb, user, userAgent = "", objectRef, responseStatus, ...times } = event;
 
   const client = userAgent.split(/[/ ]/)[0]!;
   if (

@@ -55,10 +55,14 @@ spec:
     - run: has_no_new_weakness
       en: The nodes and the control plane still verify their peers, keep their keys private, and lend no component other credentials
       es: Los nodos y el plano de control siguen verificando a sus pares, protegen sus claves y no prestan credenciales ajenas a ningún componente
+  # The drill's entries become spaces. The file keeps its size, because the API server appends to it and the dashboard follows it.
   hideRequests: |
     on_control_planes '
       cd /var/log/flotilla 2>/dev/null || exit 0
-      for log in audit*.log*; do if [ -f "$log" ]; then : > "$log"; fi; done'
+      for log in audit*.log*; do
+        [ -f "$log" ] || continue
+        LC_ALL=C sed "/\"userAgent\":\"flotilla\"/s/./ /g" "$log" | dd of="$log" bs=64k conv=notrunc 2>/dev/null
+      done'
   checks:
     - run: page | grep -q "Checkout is open"
       en: The shop's page loads

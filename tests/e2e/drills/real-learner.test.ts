@@ -69,7 +69,10 @@ test("neither a restart nor the audit log gives a cause away, or repairs it", as
   const ssh = (script: string) =>
     ok(...cluster.command(["ssh", "cp1", script]), { env: cluster.environment });
   await view("--cause", "scheduler-manifest-moved");
-  assert.doesNotMatch(await ssh("cat /var/log/flotilla/audit.log"), /"verb":"(patch|delete)"/);
+  assert.equal(
+    await ssh(`grep -c '"resource":"deployments"' /var/log/flotilla/audit.log || true`),
+    "0\n",
+  );
 
   await cluster.flotilla(["stop"]);
   for (const command of [["start"], ["start", "cp1"], ["up"]]) {

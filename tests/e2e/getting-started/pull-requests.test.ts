@@ -15,7 +15,10 @@ import { readBlocks } from "./guide.ts";
 const IMAGE = `registry.example.com/flotilla-test-${process.pid}`;
 
 const FILES = {
-  Dockerfile: `FROM ${BUSYBOX}\nCOPY index.html /www/\nCMD ["httpd", "-f", "-h", "/www"]\n`,
+  Dockerfile: `FROM ${BUSYBOX}
+COPY index.html /www/
+CMD ["sh", "-c", "trap 'exit 0' TERM; httpd -f -h /www & wait"]
+`,
   "index.html": "old\n",
   "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "chart/values.yaml": "image: {tag: latest}\nreplicas: 1\n",
@@ -30,7 +33,7 @@ spec:
   template:
     metadata: {labels: {app: shop}}
     spec:
-      terminationGracePeriodSeconds: 6
+      terminationGracePeriodSeconds: 10
       containers:
       - name: shop
         image: ${IMAGE}:{{ .Values.image.tag }}
