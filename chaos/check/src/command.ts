@@ -150,7 +150,11 @@ function validateOptions({
   }
   if (from !== undefined && !path) throw new UsageError("--from needs the path of the new version");
   if (from === "") throw new UsageError("--from needs a Git revision, a directory or a chart");
-  if (fromSet && !from) throw new UsageError("--from-set needs --from");
+  if (fromSet && !from) {
+    throw new UsageError(
+      `--from-set needs --from. If only the values differ, add: --from ${path ?? "CHART"}`,
+    );
+  }
   if (init && dryRun) throw new UsageError("--init and --dry-run can't be combined");
   if (init && existsSync(config ?? DEFAULT_CHECK_FILE)) {
     throw new UsageError(

@@ -125,7 +125,7 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     await inPod("echo kept > /data/before-shutdown");
     for (const command of ["stop", "start"]) await flotilla(command, "worker1");
     await inPod("echo kept | dd of=/data/synced conv=fsync; echo lost > /data/unsynced");
-    assert.match(await flotilla("kill", "worker1"), /only lost in the claims/);
+    assert.match(await flotilla("kill", "worker1"), /other than any to claims/);
     await flotilla("start", "worker1", "--timeout", "600");
     assert.equal(await inPod("cat /data/*"), "kept\nkept\n.");
   });

@@ -32,7 +32,7 @@ export function summary(outcome: Outcome): string {
     formatFacts(fidelity(outcome)),
     anomaliesText([story.featured.run]),
     outputsText(runs),
-    rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",
+    rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "EACH RUN"], ...rows], "  ") : "",
     latencyText(runs),
   ].join("");
 }

@@ -29,7 +29,7 @@ import { isReady, unreadyPod } from "./unready.ts";
  * API server's load.
  */
 const MAX_LISTED = 200;
-const STALE = "has not recovered from the power failure, although its status is Ready";
+const STALE = "is still affected by the power failure, although its status says Ready";
 const HEALTH_CONDITIONS = new Set(["Ready", "ContainersReady", "Available"]);
 
 export interface ProbeCaches {

@@ -150,7 +150,7 @@ async function inject(
     }
     const healMs = clock.monotonic() - endMs;
     watched.healed();
-    progress(`healed ${what}: ${effect}`);
+    progress(`healed ${what} (the fault: ${effect})`);
     return { what, effect, tookEffect, delayMs: atMs - startMs, healMs };
   };
   return { end, stopped: fault.stopped };

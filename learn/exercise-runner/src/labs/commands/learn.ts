@@ -213,7 +213,8 @@ export const answer: Command = async (deps) => {
   const isGraded = graded.every(({ actual }) => actual !== undefined);
 
   if (wrong.length > 0) {
-    screen.printMarkdown(screen.messages.wrong);
+    const questions = wrong.map(({ question }) => `\`${question.name}\``).join(", ");
+    screen.printMarkdown(screen.messages.wrongAnswers(questions));
     return 1;
   }
 

@@ -48,6 +48,7 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
     const tracker = new ProgressTracker(labEnv, found.lab, journal);
     await tracker.until(() => tracker.report !== undefined, AbortSignal.timeout(OBSERVER_START_MS));
     screen.step(found, run);
+    screen.printMarkdown(screen.messages.watchAgain);
     return 0;
   }
   screen.printMarkdown(screen.messages.secondTerminal);

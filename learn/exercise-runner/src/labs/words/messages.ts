@@ -14,6 +14,7 @@ export interface Messages {
   noHints: string;
   hint: (number: number, of: number) => string;
   wrong: string;
+  wrongAnswers: (questions: string) => string;
   right: string;
   predicted: string;
   ungraded: string;
@@ -59,12 +60,13 @@ export const MESSAGES: Record<Language, Messages> = {
     secondTerminal:
       "Open a second terminal for your commands. This one shows your progress. To work here instead, press Ctrl-C.",
     watchAgain:
-      "The lab is still running. `flotilla lab status` shows your progress, and `flotilla lab answer NAME=VALUE` answers a question.",
+      "The lab keeps running. `flotilla lab status` shows your progress, and `flotilla lab answer NAME=VALUE` answers a question.",
     step: (number, of) => `Step ${number} of ${of}`,
     askHint: "(Type ? and Enter for a hint.)",
     noHints: "There are no more hints for this step.",
     hint: (number, of) => `Hint ${number} of ${of}`,
     wrong: "That doesn't match the cluster's state. Try again.",
+    wrongAnswers: (questions) => `That doesn't match the cluster's state: ${questions}. Try again.`,
     right: "That's right. Your answer is noted.",
     predicted: "Your prediction is noted. You will compare it with the result later.",
     ungraded: "Your answer is noted. It will be checked when you complete the rest of this step.",
@@ -149,6 +151,8 @@ export const MESSAGES: Record<Language, Messages> = {
     noHints: "No hay más pistas para este paso.",
     hint: (number, of) => `Pista ${number} de ${of}`,
     wrong: "Eso no es lo que muestra el clúster. Vuelve a mirar.",
+    wrongAnswers: (questions) =>
+      `Eso no es lo que muestra el clúster: ${questions}. Vuelve a mirar.`,
     right: "Es correcto. Tu respuesta queda anotada.",
     predicted: "Tu predicción queda anotada. Más adelante verás qué ha hecho tu propia ejecución.",
     ungraded:
