@@ -10,7 +10,6 @@ spec:
   images: [web]
   setUp: |
     : > worker
-    flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' > planes
     worker=$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' --field-selector=spec.unschedulable=false -o jsonpath='{.items[0].metadata.name}')
     echo $worker > worker
     kubectl run till --image=lab/web:v1 --overrides='{"spec": {"nodeName": "'$worker'"}}'

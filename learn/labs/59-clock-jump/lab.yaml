@@ -12,7 +12,6 @@ spec:
   setUp: |
     [ "$(flotilla ssh cp1 uname -m)" = x86_64 ] ||
       { echo "This lab needs an x86-64 computer, because Flotilla can't shift an API server's clock on others." >&2; exit 1; }
-    flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*/\1/p' > planes
     flotilla ssh cp1 'cat > /opt/lab-call && chmod +x /opt/lab-call' <<'EOF'
     #!/bin/sh
     # Calls this node's API server with the token on the standard input, and prints the HTTP status.
