@@ -107,7 +107,7 @@ spec:
         - {name: behind, is: recorded.behind}
       answers:
         node: kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}'
-        behind: echo "$printed" | tail -n 6 | paste - - | sort -t '"' -k 3n | head -n 1 | cut -f 1
+        behind: echo "$printed" | grep -E '^(cp.$|resourceVersion)' | paste - - | sort -t '"' -k 3n | head -n 1 | cut -f 1
       claims:
         - says: still reports that it is ready
           run: kubectl wait pod "kube-apiserver-$behind" -n kube-system --for=condition=Ready --timeout=30s

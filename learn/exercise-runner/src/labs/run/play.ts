@@ -107,6 +107,7 @@ async function runSteps(
     const isDone = (run: Run) => run.step > i;
     const stepFinished = new AbortController();
     const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
+    watching.catch(() => {}); // it is awaited after the commands
     try {
       await waitForFirstPoll(tracker, clock, signal);
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
