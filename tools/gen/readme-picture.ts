@@ -1,6 +1,5 @@
-// Records the README's picture from a dashboard or a playground: its nodes, its workloads, and an
-// election. It kills the etcd leader. The cluster should have three control plane nodes, three
-// workers and a few workloads. Needs Chromium and ImageMagick.
+// Records the README's picture from the playground at a URL: its nodes, its workloads, and an
+// election. Needs Chromium and ImageMagick.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,6 +17,34 @@ const HIDE_SPEED =
 /** How long a reader sees a whole view, and one step of the election. */
 const SHOWN_MS = { view: 2500, step: 1100 };
 
+/** Returns a Deployment and its Service. */
+function createApplication(name: string, image: string, replicas: number, port: number): object[] {
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: { containers: [{ name, image }] } };
+  return [
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name },
+      spec: { replicas, selector: { matchLabels: labels }, template },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name },
+      spec: { selector: labels, ports: [{ port }] },
+    },
+  ];
+}
+
+const SCENARIO = {
+  objects: [
+    ...createApplication("web", "nginx", 4, 80),
+    ...createApplication("api", "nginx", 3, 80),
+    ...createApplication("cache", "redis", 1, 6379),
+  ],
+};
+
 /** @param capture adds a frame to the picture */
 async function record(page: Page, capture: (shownMs: number) => Promise<void>): Promise<void> {
   const button = (name: string) => page.getByRole("button", { name, exact: true });
@@ -27,6 +54,7 @@ async function record(page: Page, capture: (shownMs: number) => Promise<void>): 
   await page.locator('.pod:not([data-state="ready"])').first().waitFor({ state: "detached" });
   await capture(SHOWN_MS.view);
   await button("Workloads").click();
+  await page.getByText("web: 4 endpoints").click();
   await capture(SHOWN_MS.view);
   await button("Kill the etcd leader").click();
   await page.locator(".summary", { hasText: "was elected" }).waitFor();
@@ -50,7 +78,7 @@ try {
   });
   const frames: string[] = [];
   page.setDefaultTimeout(TIMEOUT_MS);
-  await loadPage(page, url);
+  await loadPage(page, `${url}#scenario=${encodeURIComponent(JSON.stringify(SCENARIO))}`);
   await page.evaluate(HIDE_SPEED);
   await record(page, async (shownMs) => {
     const path = join(dir, `${frames.length}.png`);
