@@ -12,7 +12,7 @@ export function unsyncedWrites(
   // flotillad appends how a power failure in its cluster falls short of a real one
   // (`powerFailureLimit`).
   const [limit] = failures
-    .map(({ effect }) => /, but (unsynced writes .*)/.exec(effect)?.[1])
+    .map(({ effect }) => /, but (.*)/.exec(effect)?.[1])
     .filter((text) => text !== undefined);
   if (!limit) return { wereLost: "all", text: "unsynced writes were lost, as on real hardware" };
   return {

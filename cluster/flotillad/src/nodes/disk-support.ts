@@ -130,7 +130,7 @@ export function powerFailureLimit({ spec, status }: ClusterRecord): string | und
     return spec.cloud && "unsynced writes to cloud volumes were not lost";
   }
   if (nodeStorage?.kind === "volumes") {
-    return "its disk kept all unsynced writes, other than any to claims of the default StorageClass";
+    return "unsynced writes were kept on its disk, other than any to claims of the default StorageClass";
   }
   return `unsynced writes were not lost, because the node has no disk of its own${nodeStorage ? ` (${nodeStorage.reason})` : ""}`;
 }
