@@ -14,6 +14,7 @@ async function measureDelays(reason: SyncError["reason"], isClusterStarting = fa
     clock,
     random: seededRandom(1),
     log: silentLogger,
+    api: { register() {} },
     events: { emit() {} },
     status: { current: () => ({}) },
     isClusterStarting: () => isClusterStarting,

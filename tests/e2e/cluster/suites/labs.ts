@@ -51,7 +51,7 @@ export function labInOneTerminal(cluster: TestCluster): void {
       await lab("stop");
     }
     // `lab stop` has resumed the API servers, which the last step asks of the learner.
-    assert.match(await lab("ls"), /^1 +components .* 3\/4 /m);
+    assert.match(await lab("ls"), /^01 +components .* 3\/4 /m);
   });
 }
 

@@ -20,7 +20,13 @@ async function gradeDuringBackoff({ isRepaired }: { isRepaired: boolean }) {
   const lab = { deps: { clock }, api: { list: async () => ({ items: [] }) } };
   const env = { lab, scripts: () => ({ run }) } as unknown as DrillEnvironment;
 
-  const application = { variables: {}, checks: [], restart: "", safeguards: [] };
+  const application = {
+    variables: {},
+    checks: [],
+    restart: "",
+    safeguards: [],
+    nodeSafeguards: [],
+  };
   const cause = {
     ...application,
     layer: "control-plane",
