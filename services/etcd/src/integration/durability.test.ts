@@ -145,7 +145,7 @@ test("the member fails to start if its newest snapshot is corrupt", async () => 
   flipBit(join(dir, names[1]!));
   cluster.run(cluster.members[i]!);
   assert.equal(await waitForExit(i), EXIT_PANIC);
-  assert.match(lastError(i), /\.snap: snapshot is corrupt at offset \d+.*remove the member/);
+  assert.match(lastError(i), /\.snap: snapshot is corrupt at offset \d+$/);
   await rejoin(i);
 });
 
