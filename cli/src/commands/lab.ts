@@ -68,7 +68,7 @@ export function labCommands(program: Command, context: Context): void {
         "--timeout <seconds>",
         "timeout for each step after its last command",
         count(1, 86_400),
-        300,
+        120,
       );
       command.option(
         "--record",

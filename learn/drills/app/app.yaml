@@ -53,8 +53,8 @@ spec:
   nodeSetUp: note_weaknesses
   nodeSafeguards:
     - run: has_no_new_weakness
-      en: The nodes and the control plane still verify their peers, keep their keys private, and lend no component other credentials
-      es: Los nodos y el plano de control siguen verificando a sus pares, protegen sus claves y no prestan credenciales ajenas a ningún componente
+      en: The repair has left no disabled security setting, exposed key or borrowed credential in the nodes' Kubernetes files
+      es: La reparación no ha dejado ajustes de seguridad desactivados, claves expuestas ni credenciales prestadas en los archivos de Kubernetes de los nodos
   # The drill's entries become spaces. The file keeps its size, because the API server appends to it and the dashboard follows it.
   hideRequests: |
     on_control_planes '

@@ -122,7 +122,7 @@ weaknesses_script() {
     cd /etc/kubernetes
     find . /var/lib/kubelet/pki -type f -name '*.key' -perm -004 | sed 's/$/ is readable by everybody/'
     sha256sum pki/*.key pki/etcd/*.key | sort | cut -c 1-64 | uniq -d | sed 's/.*/two identities share a key/'
-    if [ -e pki/ca.key ] && [ ! -e manifests/etcd.yaml ]; then echo "a worker has the key of the CA"; fi
+    if [ -e pki/ca.key ] && ! grep -rq -e etcd -e kube-apiserver manifests; then echo "a worker has the key of the CA"; fi
 
     for file in kubelet.conf $(grep -ho '/etc/kubernetes/[^ /]*$' manifests/*.yaml | sort -u); do
       grep -H 'insecure-skip-tls-verify: true' $file

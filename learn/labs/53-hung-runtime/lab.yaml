@@ -54,6 +54,8 @@ spec:
         - {name: message, value: "nodes.named(recorded.worker).status.conditions.filter(c, c.type == 'Ready')[0].message", compare: exact}
         - {name: siteAnswers, value: probe.site.ok > 0 && probe.site.silence < 5.0, when: now > at.message + 15.0, compare: exact}
         - {name: plegAfter, value: now - at.paused, when: "nodes.named(recorded.worker).status.conditions.exists(c, c.message.contains('PLEG is not healthy'))", compare: 15}
+      waitBefore:
+        kubectl describe node: '[ -n "$siteAnswers" ]'
       mayFail: [timeout 5]
       claims:
         - says: the pod still shows as ready

@@ -44,7 +44,7 @@
 - lab: 6
   step: update
   isRight: false
-  what: The Deployment is deleted and created anew at v2, with downtime and no rolling update, probe or history.
+  what: The Deployment is deleted and recreated at v2, with downtime and no rolling update, probe or history.
   run: |
     kubectl delete deployment {{app}}
     kubectl create deployment {{app}} --image=lab/web:v2 --replicas=3

@@ -26,8 +26,8 @@ export interface LabOptions extends LearnerOptions {
   record?: boolean;
 }
 
-/** The slowest step waits four minutes for the kubelet to report that its PLEG is unhealthy. */
-const DEFAULT_TIMEOUT_SECONDS = 300;
+/** With the default failover timing, it takes 50 s until a silent node is NotReady. */
+const DEFAULT_TIMEOUT_SECONDS = 120;
 /** The subcommands that don't start the cluster's flotillad. */
 const OFFLINE: LabOptions["subcommand"][] = ["ls", "results", "verify", "observe"];
 

@@ -21,7 +21,7 @@ const runLabTest = (cluster: TestCluster, ...args: string[]) =>
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
     test(`lab ${lab}: each step is completed by its solution, and not before`, async () => {
-      const { code, stdout, stderr } = await runLabTest(cluster, lab);
+      const { code, stdout, stderr } = await runLabTest(cluster, lab, "--timeout", "300");
       assert.equal(code, 0, stdout + stderr);
     });
   }

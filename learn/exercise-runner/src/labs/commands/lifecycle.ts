@@ -48,13 +48,15 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
     const tracker = new ProgressTracker(labEnv, found.lab, journal);
     await tracker.until(() => tracker.report !== undefined, AbortSignal.timeout(OBSERVER_START_MS));
     screen.step(found, run);
-    screen.printMarkdown(screen.messages.watchAgain);
+    screen.printMarkdown(screen.messages.keepsRunning);
     return 0;
   }
   screen.printMarkdown(screen.messages.secondTerminal);
   const finished = await watch({ labEnv, screen, input, signal }, found, journal);
   if (!finished) {
-    screen.printMarkdown(labEnv.activeLab() ? screen.messages.watchAgain : screen.messages.stopped);
+    screen.printMarkdown(
+      labEnv.activeLab() ? screen.messages.keepsRunning : screen.messages.stopped,
+    );
   }
   return 0;
 }

@@ -208,7 +208,8 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
   }
 
   startObserver(): void {
-    this.observer.start();
+    // Without flotillad, each observer would exit at once, and a polling caller would start another.
+    if (existsSync(this.controlSocket)) this.observer.start();
   }
 
   observerReport(): ObserverReport | undefined {

@@ -4,6 +4,7 @@ import type { LabEnvironment, ObserverReport } from "../lab/environment.ts";
 import { isObservable } from "../observe/observer.ts";
 import type { Journal } from "../record/journal.ts";
 
+/** How often commands read the journal and the observer's report. */
 export const POLL_INTERVAL_MS = 100;
 
 /** Reads the learner's progress, which the lab's observer records. */

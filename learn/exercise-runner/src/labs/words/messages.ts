@@ -8,7 +8,7 @@ export interface Messages {
   minutes: (count: number) => string;
   namespace: (name: string) => string;
   secondTerminal: string;
-  watchAgain: string;
+  keepsRunning: string;
   step: (number: number, of: number) => string;
   askHint: string;
   noHints: string;
@@ -59,7 +59,7 @@ export const MESSAGES: Record<Language, Messages> = {
       `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
     secondTerminal:
       "Open a second terminal for your commands. This one shows your progress. To work here instead, press Ctrl-C.",
-    watchAgain:
+    keepsRunning:
       "The lab keeps running. `flotilla lab status` shows your progress, and `flotilla lab answer NAME=VALUE` answers a question.",
     step: (number, of) => `Step ${number} of ${of}`,
     askHint: "(Type ? and Enter for a hint.)",
@@ -144,7 +144,7 @@ export const MESSAGES: Record<Language, Messages> = {
       `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
     secondTerminal:
       "Abre otra terminal para tus comandos. Esta muestra tu progreso. Si prefieres trabajar aquí, pulsa Ctrl-C.",
-    watchAgain:
+    keepsRunning:
       "La práctica sigue en marcha. `flotilla lab status` muestra tu progreso, y `flotilla lab answer NOMBRE=VALOR` responde a una pregunta.",
     step: (number, of) => `Paso ${number} de ${of}`,
     askHint: "(Escribe ? y pulsa Intro para ver una pista.)",
