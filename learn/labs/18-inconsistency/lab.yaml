@@ -125,11 +125,11 @@ spec:
         ID: echo "$printed" | sed -n "s/, started, $liar.*//p"
 
     - name: replace
-      # How many members have which hash.
+      # How many members have which hash, once all three can vote.
       command: |
-        for i in 0 1 2; do
-          test etcd-$i = $liar || { kubectl exec etcd-$i -- etcdctl endpoint hashkv --cluster; break; }
-        done | cut -d' ' -f2 | sort | uniq -c | sed 's/^ *//'
+        if [ $liar = etcd-0 ]; then intact=etcd-1; else intact=etcd-0; fi
+        [ "$(kubectl exec $intact -- etcdctl member list | grep -c 'false$')" = 3 ]
+        kubectl exec $intact -- etcdctl endpoint hashkv --cluster | cut -d' ' -f2 | sort | uniq -c | sed 's/^ *//'
       record:
         - {name: hash, value: "output.replace('3 ', '')", when: "output.startsWith('3 ') && pods.ready() == 3"}
       blanks:

@@ -76,13 +76,14 @@ spec:
         - {name: address, value: output, when: "output != ''"}
 
     - name: restore
-      # What etcd, the API server's cache and the node know about the pod.
+      # What etcd, the API server's cache and the node know about the pod, and how etcd was restored.
       command: &state |
         kubectl get pod $app --request-timeout=3s 2>&1 | grep -o NotFound || true
         if pods=$(kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=0" --request-timeout=3s); then
           case $pods in *podIP*) echo cached ;; *) echo forgotten ;; esac
         fi
         if flotilla ssh cp1 curl -sm 2 "$(cat address)" >/dev/null; then echo running; else echo stopped; fi
+        if flotilla ssh cp1 grep -q mark-compacted /opt/lab-etcd/arguments; then echo bumped; fi
       predict:
         - {name: stops, is: "!recorded.running"}
       record:
@@ -105,7 +106,7 @@ spec:
     - name: bump
       command: *state
       record:
-        - {name: relisted, value: "true", when: "output.contains('forgotten')", compare: exact}
+        - {name: relisted, value: "true", when: "output.contains('bumped') && output.contains('forgotten')", compare: exact}
         - {name: stopped, value: "true", when: "output.contains('stopped')", compare: exact}
         - {name: seconds, value: at.stopped - at.relisted}
       mayFail: [kubectl get, curl]

@@ -128,8 +128,9 @@ spec:
         - {name: again, is: recorded.workedAgain}
       command: *port
       record:
-        - {name: learnerPort, value: output, when: output != ''}
+        - {name: learnerPort, value: output, when: "!(output in ['', '2380'])"}
         - {name: workedAgain, value: "pods.named('etcd').is('Ready')", when: now > at.learnerPort + 8.0}
+      done: recorded.workedAgain
       claims:
         - says: A learner doesn't count toward quorum
           run: |

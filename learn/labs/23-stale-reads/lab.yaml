@@ -153,4 +153,4 @@ spec:
     - name: newest
       command: *writers
       record:
-        - {name: alone, value: "true", when: output == recorded.other}
+        - {name: alone, value: "true", when: "output == recorded.other && components.all(c, c.node != recorded.node || c.state == 'running')"}

@@ -11,7 +11,7 @@ spec:
   values:
     shop: [books, flowers, bikes, shoes, toys]
     agents: [10, 11, 12]
-  observe: [pods, deployments]
+  observe: [pods, deployments, flowschemas, prioritylevelconfigurations]
   setUp: |
     kubectl apply -f - <<EOF
     # The team is limited to three concurrent requests, as if the API servers were at capacity.
@@ -179,7 +179,12 @@ spec:
         - {name: rolledOut, value: "true", when: "deployments.named('telemetry').status.readyReplicas >= my.agents"}
         # Longer than the shop's cache lasts.
         - {name: holds, value: probe.site.silence < 2.0, when: now > at.rolledOut + 40.0, compare: exact}
-      done: probe.site.silence < 2.0
+      # A flow schema names the agents, and no other one shares its limited priority level.
+      done: >-
+        probe.site.silence < 2.0 && flowschemas.exists(f,
+        f.spec.rules.exists(r, r.subjects.exists(s, s.?serviceAccount.name.orValue(s.?user.name.orValue('')).endsWith('telemetry'))) &&
+        prioritylevelconfigurations.named(f.spec.priorityLevelConfiguration.name).spec.type == 'Limited' &&
+        flowschemas.exists_one(g, g.spec.priorityLevelConfiguration.name == f.spec.priorityLevelConfiguration.name))
       claims:
         - says: most of their requests are rejected
           run: |

@@ -65,7 +65,7 @@ spec:
         sleep 1
         kubectl exec client -- sh -c "for i in \$(seq 100); do timeout 2 wget -qO- --header 'Host: $site.example.com' http://gateway-$namespace-web.kube-system/ 2>&1; done" | grep -c '^v2 '
       record:
-        - {name: share, value: int(output), when: int(output) > 0}
+        - {name: share, value: int(output), when: int(output) >= 12 && int(output) <= 38}
       claims:
         - says: Weights apply to each **request**
           run: |

@@ -48,7 +48,9 @@ spec:
         - {name: up, is: recorded.up, within: 20, unit: seconds}
       record:
         - {name: loaded, value: "true", when: "deployments.named('load').spec.replicas > 0"}
-        - {name: up, value: int(now - at.loaded), when: deployments.named(my.app).spec.replicas == my.most}
+        - name: up
+          value: int(now - at.loaded)
+          when: deployments.named(my.app).spec.replicas == my.most && horizontalpodautoscalers[0].status.desiredReplicas == my.most
       claims:
         - says: "`kubectl top pods` shows the same metrics"
           run: kubectl top pods | grep -q "^$app-"
@@ -58,7 +60,11 @@ spec:
         - {name: down, is: recorded.down, within: 20, unit: seconds}
       record:
         - {name: idle, value: "true", when: "deployments.named('load').spec.replicas == 0"}
-        - {name: down, value: int(now - at.idle), when: deployments.named(my.app).spec.replicas == 1}
+        - name: down
+          value: int(now - at.idle)
+          when: >-
+            deployments.named(my.app).spec.replicas == 1 &&
+            horizontalpodautoscalers[0].status.desiredReplicas == 1 && horizontalpodautoscalers[0].spec.maxReplicas == my.most
       claims:
         - says: within the **stabilization window**
           run: |

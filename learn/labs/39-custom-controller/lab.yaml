@@ -92,7 +92,14 @@ spec:
           run: kubectl logs deployment/controller | grep -q '(Forbidden).*serviceaccount:lab-custom-controller:controller'
 
     - name: allow
-      done: "deployments.named(my.site).spec.template.spec.containers[0].image == 'lab/web:v2'"
+      # The answers to requests that the script never makes.
+      command: |
+        for request in 'delete deployments' 'patch websites' 'create pods' 'list secrets' 'create deployments -n default'; do
+          kubectl auth can-i $request --as=system:serviceaccount:$namespace:controller || true
+        done
+      record:
+        - {name: reconciled, value: "true", when: "deployments.named(my.site).spec.template.spec.containers[0].image == 'lab/web:v2'"}
+      done: now > at.reconciled + 4.0 && output.contains('no') && !output.contains('yes')
 
     - name: drift
       predict:

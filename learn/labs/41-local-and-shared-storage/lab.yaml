@@ -79,4 +79,4 @@ spec:
 
     - name: serve
       command: kubectl exec reader -- timeout 2 wget -qO- http://files/
-      done: output == my.word
+      done: output == my.word && pods.named('reader').spec.nodeName != recorded.home

@@ -81,12 +81,17 @@ spec:
 
     - name: again
       record:
-        - {name: restarted, value: "true", when: "pods.exists(p, p.metadata.labels.app == my.app)"}
+        - name: restarted
+          value: "true"
+          when: >-
+            pods.exists(p, p.metadata.labels.app == my.app &&
+            p.status.conditions.exists(c, c.message.contains('Insufficient lab.example/room')))
         - name: lostAgain
           value: "recorded.second.filter(uid, !pods.alive().exists(p, p.metadata.uid == uid)).size()"
           when: now > at.restarted + 10.0
           compare: exact
         - {name: phase, value: "pods.filter(p, p.metadata.labels.app == my.app)[0].status.phase", compare: exact}
+      done: recorded.lostAgain == 0
       claims:
         - says: no node has room, even with preemption
           run: kubectl describe pods -l app=$app | grep -q 'Insufficient lab.example/room.*preemption'

@@ -10,7 +10,7 @@ spec:
   images: [web]
   values:
     app: [shop, news, mail, wiki]
-  observe: [pods, nodes]
+  observe: [pods, nodes, validatingwebhookconfigurations]
   setUp: |
     kubectl create deployment $app --image=lab/web:v1
     kubectl expose deployment $app --port=80 --type=NodePort
@@ -58,6 +58,10 @@ spec:
     - name: fix
       record:
         - {name: recovered, value: pods.ready(), when: pods.ready() > 1}
+      done: >-
+        validatingwebhookconfigurations.named('lab-policy').webhooks.exists(w, w.failurePolicy == 'Fail' && w.rules.size() > 0 && (
+        'lab.example/policy' in w.namespaceSelector.?matchLabels.orValue({}) ||
+        w.namespaceSelector.matchExpressions.exists(e, e.key == 'lab.example/policy')))
 
     - name: again
       command: *write
@@ -65,6 +69,7 @@ spec:
         - {name: restartsBefore, value: *restarts, when: output == 'refused'}
         - {name: restartsLater, value: *restarts, when: now > at.restartsBefore + 20.0}
         - {name: exitedAgain, value: recorded.restartsLater != recorded.restartsBefore, compare: exact}
+      done: "!recorded.exitedAgain"
       mayFail: [create configmap]
       claims:
         - says: only this namespace refuses writes

@@ -33,7 +33,7 @@ spec:
       command: &requests |
         flotilla ssh cp1 "for i in \$(seq 12); do curl -sm 1 $(cat address) & done; wait" | wc -l
       record:
-        - {name: killed, value: "true", when: &dead "nodeStatuses.exists(n, n.name == recorded.worker && n.state != 'running')"}
+        - {name: killed, value: "true", when: &dead "nodeStatuses.exists(n, n.name == recorded.worker && n.state != 'running') && pods.alive().exists(p, p.spec.nodeName == recorded.worker)"}
         - {name: answers, value: int(output) > 0, when: now > at.killed + 6.0, compare: exact}
       mayFail: [curl]
       claims:
@@ -44,8 +44,10 @@ spec:
     - name: fix
       done: |
         nodeStatuses.all(n, n.state == 'running') && pods.size() == 4 && pods.ready() == 4 &&
-        pods.all(p, has(p.spec.topologySpreadConstraints)) && pods.exists(p, p.spec.nodeName != recorded.worker) &&
-        pods.exists(p, p.spec.nodeName == recorded.worker)
+        pods.exists(p, p.spec.nodeName != recorded.worker) && pods.exists(p, p.spec.nodeName == recorded.worker) &&
+        pods.all(p, p.spec.topologySpreadConstraints.exists(c,
+          c.topologyKey == 'kubernetes.io/hostname' && c.whenUnsatisfiable == 'DoNotSchedule' &&
+          (c.labelSelector.matchLabels.app == my.app || c.labelSelector.matchExpressions.exists(e, my.app in e.values))))
 
     - name: again
       command: *requests

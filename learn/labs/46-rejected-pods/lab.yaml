@@ -52,13 +52,18 @@ spec:
           run: kubectl get events --field-selector=reason=FailedCreate | grep -q 'exceeded quota'
 
     - name: fix
-      done: "pods.size() == 0 && !has(deployments.named(my.app).spec.template.spec.nodeName)"
+      done: >-
+        pods.size() == 0 && [deployments.named(my.app).spec.template.spec].all(spec, !has(spec.nodeName) && (
+        spec.nodeSelector['kubernetes.io/hostname'] == recorded.node ||
+        spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms.all(term,
+        (term.?matchExpressions.orValue([]) + term.?matchFields.orValue([])).exists(e, e.operator == 'In' && e.values == [recorded.node]))))
 
     - name: again
       record:
-        - {name: restarted, value: "true", when: pods.size() > 0}
+        - {name: restarted, value: "true", when: "pods.size() > 0 && pods.all(p, !has(p.spec.nodeName))"}
         - {name: createdAgain, value: pods.size(), when: now > at.restarted + 8.0, compare: exact}
         - {name: phase, value: "pods[0].status.phase", compare: exact}
+      done: recorded.createdAgain == 1
       claims:
         - says: Insufficient cpu
           run: kubectl describe pods | grep -q 'Insufficient cpu'

@@ -53,6 +53,7 @@ spec:
       kubectl wait --for=create node/"$(cat worker)" --timeout=60s
       kubectl wait --for=condition=Ready node/"$(cat worker)" --timeout=60s
       kubectl patch node "$(cat worker)" --type=merge --patch-file=node-patch
+      kubectl uncordon "$(cat worker)"
     fi
   steps:
     - name: predict
@@ -79,9 +80,10 @@ spec:
         - {name: registered, value: "true", when: "nodes.named(recorded.worker).is('Ready')", compare: exact}
 
     - name: again
-      command: kubectl delete node "$(cat worker)" --dry-run=server 2>&1 | grep -c lab-keep-nodes
+      command: kubectl delete node "$(cat worker)" --dry-run=server 2>&1
       record:
-        - {name: refused, value: "true", when: output == '1', compare: exact}
+        - {name: refused, value: "true", when: "output.contains('lab-keep-nodes')", compare: exact}
+      done: nodes.named(recorded.worker).spec.unschedulable && output.endsWith('(server dry run)')
       mayFail: [kubectl delete node]
       claims:
         - says: drain the node first

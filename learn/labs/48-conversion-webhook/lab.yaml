@@ -34,7 +34,7 @@ spec:
     # The Widget stays stored as v1, so reading it as v2 needs a conversion.
     crd true false
     kubectl wait --for=condition=Established crd/widgets.lab.example
-    echo '{"apiVersion": "lab.example/v1", "kind": "Widget", "metadata": {"name": "one"}}' | kubectl create -f -
+    echo '{"apiVersion": "lab.example/v1", "kind": "Widget", "metadata": {"name": "one"}}' | kubectl create -f - -o jsonpath='{.metadata.uid}' > uid
     crd false true
     for name in first second; do
       kubectl create deployment $name --image=lab/web:v1
@@ -47,7 +47,7 @@ spec:
     fi
   steps:
     - name: break
-      command: &list |
+      command: |
         if kubectl get widgets --request-timeout=5s >/dev/null 2>&1; then echo listed; else echo failed; fi
       record:
         - {name: unlisted, value: "true", when: output == 'failed', compare: exact}
@@ -59,23 +59,29 @@ spec:
     - name: trigger
       predict:
         - {name: seconds, is: recorded.slowAfter, within: 10, unit: seconds}
-      command: &leader kubectl -n kube-system get lease kube-controller-manager -o jsonpath='{.spec.holderIdentity}'
+      command: kubectl -n kube-system get lease kube-controller-manager -o jsonpath='{.spec.holderIdentity}'
       record:
         - {name: leader, value: output, when: "output != ''"}
         - {name: leads, value: "true", when: "!(output in ['', recorded.leader]) && !deployments.exists(d, d.metadata.name == 'first')"}
         - {name: slowAfter, value: now - at.leads, when: "!replicasets.exists(r, r.metadata.labels.app == 'first')", compare: 12}
 
     - name: fix
-      command: *list
+      command: kubectl get widgets --request-timeout=5s -o yaml | grep -cF "$(cat uid)"
       record:
-        - {name: listed, value: "true", when: output == 'listed', compare: exact}
+        - {name: listed, value: "true", when: output == '1', compare: exact}
 
     - name: again
-      command: *leader
+      # The leader, after the word "gone" if there was no ReplicaSet before the lease was read.
+      command: |
+        sets=$(kubectl get replicasets -o name)
+        leader=$(kubectl -n kube-system get lease kube-controller-manager -o jsonpath='{.spec.holderIdentity}')
+        if [ -z "$sets" ]; then echo "gone ${leader:-nobody}"; else echo "$leader"; fi
       record:
         - {name: nextLeader, value: output, when: "output != ''"}
-        - {name: leadsAgain, value: "true", when: "!(output in ['', recorded.nextLeader]) && deployments.size() == 0"}
+        - {name: goneEarly, value: "output in ['gone nobody', 'gone ' + recorded.nextLeader]", when: "!(output in ['', recorded.nextLeader])"}
+        - {name: leadsAgain, value: "true", when: deployments.size() == 0}
         - {name: fastAfter, value: now - at.leadsAgain, when: replicasets.size() == 0, compare: 12}
+      done: "!recorded.goneEarly"
       claims:
         - says: The pause is gone
           run: |

@@ -60,10 +60,12 @@ spec:
       done: |
         nodes.exists(n, 'node-role.kubernetes.io/master' in n.metadata.labels) && pods.size() > 0 &&
         pods.ready() == pods.size() && pods.size() == daemonsets[0].status.desiredNumberScheduled &&
-        pods.all(p, !('node-role.kubernetes.io/master' in p.spec.nodeSelector))
+        pods.all(p, !('node-role.kubernetes.io/master' in p.spec.?nodeSelector.orValue({})) &&
+          'node-role.kubernetes.io/control-plane' in nodes.named(p.spec.nodeName).metadata.labels)
 
     - name: again
       probes: *site
       record:
         - {name: removedAgain, value: "true", when: *unlabeled}
         - {name: stillAnswers, value: probe.site.ok > 0 && probe.site.silence < 2.0, when: now > at.removedAgain + 5.0, compare: exact}
+      done: recorded.stillAnswers

@@ -118,7 +118,9 @@ spec:
           if echo "$printed" | grep -q 'deleted.*dry run'; then echo yes; else echo no; fi
 
     - name: fix
-      command: flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
+      command: |
+        kubectl get password database --request-timeout=3s -o yaml | grep -q 'value: swordfish'
+        flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
       done: output != ''
 
     - name: again
@@ -127,3 +129,4 @@ spec:
         - {name: rotatedAgain, value: "true", when: "output.contains('rotated')"}
         - {name: readable, value: "output.contains('swordfish')", when: "now > at.rotatedAgain + 5.0 && output.matches('swordfish|Internal error')", compare: exact}
         - {name: listedAgain, value: "output.contains('listed')", compare: exact}
+      done: recorded.readable

@@ -75,7 +75,7 @@ spec:
       record:
         - {name: lastBoot, value: "output.split('\\n')[0]", when: "output.contains('till=')"}
         - {name: rebootedAgain, value: "true", when: "output.contains('till=') && !output.startsWith(recorded.lastBoot)"}
-        - {name: staticStarted, value: "output.matches('static=\\\\w')", when: "output.matches('static=\\\\w') || now > at.rebootedAgain + 60.0", compare: exact}
+        - {name: staticStarted, value: "true", when: "output.matches('static=\\\\w')", compare: exact}
         - {name: startedAgain, value: "output.matches('till=\\\\w')", compare: exact}
       ask:
         - {name: staticRuns, is: recorded.staticStarted}

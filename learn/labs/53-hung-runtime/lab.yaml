@@ -64,8 +64,10 @@ spec:
           run: kubectl get node $worker -o yaml | grep -q node.kubernetes.io/not-ready
 
     - name: fix
+      command: flotilla ssh "$(cat worker)" ps -e -o args | grep -c 'sh .*lab-watchdog$'
       record:
         - {name: restarts, value: "pods[0].status.containerStatuses[0].restartCount", when: "nodes.named(recorded.worker).is('Ready') && pods.ready() == 1", compare: exact}
+      done: int(output) > 0
 
     - name: again
       probes: [{name: site, everyMs: 500, http: {service: $app}}]
@@ -76,4 +78,5 @@ spec:
         - {name: hungFor, value: now - at.pausedAgain, when: output == 'works'}
         - {name: stayedReady, value: "nodes.named(recorded.worker).is('Ready')", compare: exact}
         - {name: stayedUp, value: probe.site.ok > 0 && probe.site.gap < 5.0, compare: exact}
+      done: recorded.stayedReady
       mayFail: [timeout 5]

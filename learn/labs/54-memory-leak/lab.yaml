@@ -8,7 +8,7 @@ spec:
   shows: pods
   needs: {realNodes: true}
   images: [web]
-  observe: [pods, nodes]
+  observe: [pods, nodes, deployments]
   setUp: |
     # The kubelet will evict pods, so the worker must have none of the user's.
     busy=" $(kubectl get pods -A --field-selector=metadata.namespace!=kube-system -o jsonpath='{.items[*].spec.nodeName}') "
@@ -109,9 +109,12 @@ spec:
           run: kubectl get events --field-selector=reason=Evicted | grep -q 'The node was low on resource'
 
     - name: fix
-      done: "pods.size() == 2 && pods.ready() == 2 && !nodes.named(recorded.worker).is('MemoryPressure')"
+      done: >-
+        pods.size() == 2 && pods.ready() == 2 && !nodes.named(recorded.worker).is('MemoryPressure') &&
+        quantity(deployments.named('alerts').spec.template.spec.containers[0].resources.limits.memory).isLessThan(quantity('500Mi'))
 
     - name: again
       record:
         - {name: reason, value: "pods.filter(p, p.metadata.labels.app == 'alerts')[0].status.containerStatuses[0].lastState.terminated.reason", compare: exact}
         - {name: evicted, value: "pods.filter(p, p.status.?reason.orValue('') == 'Evicted').size()", compare: exact}
+      done: recorded.reason == 'OOMKilled' && recorded.evicted == 0

@@ -46,9 +46,11 @@ spec:
           run: kubectl get events | grep -q TooManyMissedTimes
 
     - name: fix
-      done: has(cronjobs.named('reminders').spec.startingDeadlineSeconds)
+      # The controller can miss a deadline below ten seconds, and the missed time was twelve hours ago.
+      done: "[cronjobs.named('reminders').spec.startingDeadlineSeconds].all(seconds, seconds >= 10 && seconds < 12 * 3600)"
 
     - name: again
       record:
         - {name: resumedAgain, value: "true", when: "!cronjobs.named('reminders').spec.suspend"}
         - {name: startedAgain, value: "jobs.filter(j, j.metadata.name.startsWith('reminders')).size()", when: now > at.resumedAgain + 10.0, compare: exact}
+      done: cronjobs.named('reminders').status.lastScheduleTime.startsWith('2024')

@@ -38,7 +38,7 @@ spec:
 
     - name: trigger
       record:
-        - {name: released, value: "true", when: &released "daemonsets.named('agent').spec.template.spec.containers[0].image == 'lab/web:v2'"}
+        - {name: released, value: "true", when: "daemonsets.named('agent').spec.template.spec.containers[0].image == 'lab/web:v2'"}
         - {name: broken, value: &broken "pods.alive().filter(p, p.spec.containers[0].image == 'lab/web:v2').size()", when: now > at.released + 15.0}
         - {name: allReplaced, value: recorded.broken == recorded.agents, compare: exact}
       claims:
@@ -50,10 +50,18 @@ spec:
     - name: fix
       done: |
         pods.size() == recorded.agents + 1 && pods.ready() == pods.size() &&
-        pods.all(p, p.metadata.labels.app == 'controller' || !has(p.spec.containers[0].readinessProbe.exec))
+        pods.filter(p, p.metadata.labels.app == 'agent').map(p, p.spec.containers[0].readinessProbe).all(readiness,
+          !has(readiness.httpGet.host) || !has(readiness.tcpSocket.host) ||
+          readiness.exec.command.exists(word, word.contains('localhost') || word.contains('127.0.0.1')))
 
     - name: again
       record:
-        - {name: releasedAgain, value: "true", when: *released}
+        - name: releasedAgain
+          value: "true"
+          when: >-
+            daemonsets.named('agent').spec.template.spec.containers[0].image == 'lab/web:v2' &&
+            daemonsets.named('agent').spec.updateStrategy.type == 'RollingUpdate' &&
+            pods.alive().all(p, p.metadata.labels.app != 'controller')
         - {name: brokenAgain, value: *broken, when: now > at.releasedAgain + 15.0, compare: exact}
         - {name: working, value: pods.ready()}
+      done: recorded.brokenAgain == 1

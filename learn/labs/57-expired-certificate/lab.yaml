@@ -77,7 +77,9 @@ spec:
           run: flotilla ssh cp1 kubeadm certs check-expiration | grep -q '^apiserver .*<invalid>'
 
     - name: fix
-      command: kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o -e '^ok' -e 'certificate has expired'
+      command: |
+        for node in $(cat planes); do flotilla ssh $node ps -e -o args | grep -c 'sh .*lab-renewal$' >/dev/null; done
+        kubectl get --raw /readyz --request-timeout=3s 2>&1 | grep -o -e '^ok' -e 'certificate has expired'
       record:
         - {name: restarts, value: &restarts "components.filter(c, c.component == 'kube-apiserver').map(c, c.restarts)"}
         - {name: restartsAfter, value: *restarts, when: output == 'ok'}
@@ -92,3 +94,4 @@ spec:
         - {name: certificate, value: "output.split('\\n')[0]", when: "output != ''"}
         - {name: shortened, value: "true", when: "output != '' && !output.startsWith(recorded.certificate)"}
         - {name: expiredAgain, value: "output.contains('expired')", when: "output.contains('expired') || now > at.shortened + 35.0", compare: exact}
+      done: "!recorded.expiredAgain"

@@ -61,7 +61,7 @@ spec:
     - name: trigger
       command: &zombies flotilla ssh "$(cat worker)" ps -e -o stat,comm | grep -c '^Z.*timeout'
       record:
-        - {name: probed, value: "true", when: &probed "pods.size() == 1 && pods.ready() == 1 && has(pods[0].spec.containers[0].readinessProbe)"}
+        - {name: probed, value: "true", when: &probed "pods.size() == 1 && pods.ready() == 1 && pods[0].spec.containers[0].readinessProbe.exec.command.exists(word, word.contains('timeout'))"}
         - {name: seconds, value: now - at.probed, when: "pods.ready() == 0 && int(output) > 40", compare: 10}
         - {name: zombies, value: int(output)}
         - {name: restarts, value: "pods[0].status.containerStatuses[0].restartCount", compare: exact}
@@ -76,6 +76,7 @@ spec:
         - {name: probedAgain, value: "true", when: *probed}
         - {name: zombiesAgain, value: int(output), when: now > at.probedAgain + recorded.seconds + 5.0}
         - {name: stillReady, value: pods.ready() == 1, compare: exact}
+      done: recorded.stillReady
       claims:
         - says: process 1 is the pod's `pause` process, which collects orphans
           run: |

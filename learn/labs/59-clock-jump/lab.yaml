@@ -56,4 +56,4 @@ spec:
         kubectl get pods -l app=again | grep -q '<invalid>' || exit 0
         kubectl exec deployment/again -- cat /var/run/secrets/kubernetes.io/serviceaccount/token | flotilla ssh cp1 /opt/lab-call
       record:
-        - {name: againStatus, value: output, when: "output.matches('^[0-9]{3}$')", compare: exact}
+        - {name: againStatus, value: output, when: output == '200', compare: exact}

@@ -134,6 +134,11 @@ spec:
     - name: again
       command: kubectl logs deployment/logs --tail=1
       record:
-        - {name: written, value: "true", when: output == 'wrote 800 MiB'}
+        - name: written
+          value: "true"
+          when: >-
+            output == 'wrote 800 MiB' &&
+            pods.alive().exists(p, p.metadata.labels.app == 'logs' && p.spec.volumes.exists(v, has(v.persistentVolumeClaim)))
         - {name: evicted, value: "pods.filter(p, p.is('DisruptionTarget')).size()", when: now > at.written + 12.0, compare: exact}
         - {name: pressureAgain, value: "nodes.named(recorded.worker).is('DiskPressure')", compare: exact}
+      done: recorded.evicted == 0 && !recorded.pressureAgain
