@@ -21,6 +21,8 @@ export interface RunOptions {
   /** Only a command that hangs should ever reach this limit. */
   timeoutMs?: number;
   cwd?: string;
+  /** Interrupts the command, as Ctrl-C does. */
+  interrupt?: AbortSignal;
 }
 
 /** Runs a command to completion. On timeout it is killed, and the exit code is 124. */
@@ -42,6 +44,8 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
       timedOut = true;
       child.kill("SIGKILL");
     }, options.timeoutMs ?? TIMEOUT_MS);
+
+    options.interrupt?.addEventListener("abort", () => child.kill("SIGINT"));
 
     child.on("error", (error) => {
       clearTimeout(timer);

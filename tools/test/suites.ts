@@ -13,7 +13,7 @@ export const SUITES = {
   databases:
     "the verdicts of examples/databases and of `flotilla check`, with real databases and message brokers",
   drills:
-    "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
+    "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster, and attempts at the labs on real nodes",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
   envtest: "the binaries of `flotilla envtest`, started as controller-runtime starts them",
   failures: "a few failures, against the recording of what upstream's clients see",
