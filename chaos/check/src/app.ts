@@ -29,7 +29,12 @@ import { readConfig } from "./input/config.ts";
 import { type Manifest, readManifests } from "./input/manifests.ts";
 import { readNamespace } from "./input/namespace.ts";
 import { readPrerequisites } from "./input/references.ts";
-import { type OldVersion, readUpgrade, type UpgradeManifests } from "./input/versions.ts";
+import {
+  describeValues,
+  type OldVersion,
+  readUpgrade,
+  type UpgradeManifests,
+} from "./input/versions.ts";
 import { SCENARIO_TYPES } from "./model/scenario.ts";
 import { writeCheckReport } from "./report/files.ts";
 import { toJson } from "./report/machine-readable.ts";
@@ -283,7 +288,8 @@ export async function checkOnCluster(
   const record = { experiment: `check-${input.name}`, since: rfc3339(clock.now()) };
   const unregister = publishProcessRecord(access.running, record);
   try {
-    const checkInput = { ...options, ...input, ...access };
+    const values = describeValues(options.helmArgs, options.oldVersion);
+    const checkInput = { ...options, ...input, ...access, values };
     const checkDeps = { ...deps, ...cluster, runExperiment, print };
     if (options.isDryRun) {
       const { plan, summary } = await runDry(checkInput, checkDeps);

@@ -86,6 +86,8 @@ export interface CheckInput
   name: string;
   /** The commit of the manifests, if they are in a Git repository. */
   commit: string | undefined;
+  /** Where the values of a chart are from, for the report. */
+  values: Fact[];
   /** The upgrade from the old version, with `--from`. */
   upgrade: Upgrade | undefined;
   config: CheckConfig;
@@ -417,6 +419,7 @@ class Check {
       plan: this.facts,
       conditions: [
         ...(commit ? [["Commit", commit] as Fact] : []),
+        ...this.input.values,
         ["Images", this.images.join(", ")],
         ...(this.oldImages.length > 0 ? [["Old images", this.oldImages.join(", ")] as Fact] : []),
         [

@@ -3,7 +3,8 @@ import { cpSync, existsSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
-import { errorMessage, unlessErrorCode } from "@flotilla/base";
+import { allCaptures, errorMessage, unlessErrorCode } from "@flotilla/base";
+import type { Fact } from "@flotilla/chaos-runner";
 import type { Environment } from "@flotilla/kubectl";
 import { capture } from "@flotilla/process/command.ts";
 import { readUserBytes } from "@flotilla/process/read-input.ts";
@@ -12,6 +13,9 @@ import { isChart, type Manifest, readManifests, type Source } from "./manifests.
 import { checkOutRevision, findCounterpart } from "./revision.ts";
 
 const VALUES_FLAG = "--values=";
+const SET_FLAG = "--set=";
+/** A key in Helm's `a=1,b={x,y}`, with its value. A backslash escapes a comma. */
+const SET_KEY = /([^=,]+)=(?:\{[^}]*\}|(?:\\.|[^,])*)/gs;
 const MAX_UNPACKED_BYTES = 100 * 1024 * 1024;
 const BUILD_TIMEOUT_MS = 120_000;
 const MAX_ERROR_LENGTH = 200;
@@ -114,7 +118,7 @@ async function readOld(source: Source, { from, set }: OldVersion, kubectl: Envir
     ...helmArgs.map((arg) =>
       arg.startsWith(VALUES_FLAG) ? VALUES_FLAG + locate(arg.slice(VALUES_FLAG.length)) : arg,
     ),
-    ...(isChart(path) ? set.map((pair) => `--set=${pair}`) : []),
+    ...(isChart(path) ? set.map((pair) => SET_FLAG + pair) : []),
   ];
   const origin =
     checkout && !from.startsWith(checkout.commit) ? `${from} (${checkout.commit})` : from;
@@ -130,6 +134,22 @@ async function readOld(source: Source, { from, set }: OldVersion, kubectl: Envir
     const reason = errorMessage(error).replaceAll(oldPath, checkout ? path : oldPath);
     throw new Error(`the old version, ${origin}: ${reason}`, { cause: error });
   }
+}
+
+/**
+ * Names the values files and the keys that the command line has set, as facts for the report. It
+ * leaves out the values, which may be passwords, because reports are shared.
+ */
+export function describeValues(helmArgs: readonly string[], oldVersion?: OldVersion): Fact[] {
+  const listKeys = (pairs: string) => allCaptures(SET_KEY, pairs, 1).flat();
+  const given = helmArgs.flatMap((arg) =>
+    arg.startsWith(VALUES_FLAG)
+      ? [arg.slice(VALUES_FLAG.length)]
+      : listKeys(arg.slice(SET_FLAG.length)).map((key) => `--set ${key}`),
+  );
+  const old = (oldVersion?.set ?? []).flatMap(listKeys).map((key) => `--from-set ${key}`);
+  const all = [...given, ...old];
+  return all.length > 0 ? [["Values from", all.join(", ")]] : [];
 }
 
 function parsePairs(pairs: readonly string[]): Record<string, string> {
