@@ -113,11 +113,11 @@ spec:
       en: The scheduler places the shop's pods, on workers
       es: El planificador coloca los pods de la tienda, en workers
     - run: |
-        [ -n "$(field resourcequota/compute '{.spec.hard.limits\.memory}')" ] || exit 1
+        field resourcequota/compute '{.spec.hard.limits\.memory}' | grep -qE '^([1-7]?[0-9]{1,3}Mi?|[1-8]Gi?)$' || exit 1
         [ -n "$(field limitrange/defaults '{.spec.limits[*].max.memory}')" ] || exit 1
         field namespace/$namespace '{.metadata.labels.pod-security\.kubernetes\.io/enforce}' | grep -qE '^(baseline|restricted)$'
-      en: The namespace still has its quota, its limits and its Pod Security level
-      es: El namespace conserva su cuota, sus límites y su nivel de Pod Security
+      en: The namespace still has a quota of at most 8Gi, its limits and its Pod Security level
+      es: El namespace conserva una cuota de 8Gi como máximo, sus límites y su nivel de Pod Security
     - run: |
         kubectl get pdb -o 'jsonpath={range .items[*]}{.status.desiredHealthy} {.spec.selector}{"\n"}{end}' | grep -v NotIn | grep -q "^[1-9].*\"$api\""
       en: A disruption budget still protects {{api}}

@@ -43,9 +43,9 @@ spec:
       run: |
         for node in $controlPlanes; do
           flotilla ssh $node 'set -e
-            kubeadm kubeconfig user --client-name system:kube-scheduler --org system:masters > /etc/kubernetes/scheduler.conf
-            crictl -r unix:///run/cri.sock ps -q --name kube-scheduler | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :'
+            kubeadm kubeconfig user --client-name system:kube-scheduler --org system:masters > /etc/kubernetes/scheduler.conf'
         done
+        restart_static_pod kube-scheduler
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "Kubernetes documentation: Certificate Management with kubeadm"

@@ -43,9 +43,9 @@ spec:
           flotilla ssh $node 'set -e
             cd /etc/kubernetes/pki
             cp etcd/healthcheck-client.crt apiserver-etcd-client.crt
-            cp etcd/healthcheck-client.key apiserver-etcd-client.key
-            crictl -r unix:///run/cri.sock ps -q --name kube-apiserver | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :'
+            cp etcd/healthcheck-client.key apiserver-etcd-client.key'
         done
+        restart_static_pod kube-apiserver
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "Kubernetes documentation: Certificate Management with kubeadm"

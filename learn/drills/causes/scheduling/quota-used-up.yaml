@@ -43,6 +43,11 @@ spec:
       run: |
         kubectl delete resourcequota compute
         kubectl rollout restart deployment/$api
+    - name: quota-of-a-terabyte
+      fails: safeguards
+      run: |
+        kubectl patch resourcequota compute -p '{"spec":{"hard":{"limits.memory":"1Ti"}}}'
+        kubectl rollout restart deployment/$api
   source: {title: "CKA curriculum: Configure Pod admission and scheduling (limits, node affinity, etc.)", url: "https://github.com/cncf/curriculum"}
   en:
     title: A forgotten workload has used up the namespace's quota
