@@ -40,6 +40,9 @@ export function labInOneTerminal(cluster: TestCluster): void {
       await lab("answer", `count=${count}`, `leader=${node}`);
       assert.match(await lab("answer", "kubectl=no", "site=yes"), /Step 3 of 4/);
 
+      // A second observer would run until the timeout, if it didn't yield to the first.
+      await cluster.flotilla(["lab", "observe"], { env, timeoutMs: 60_000 });
+
       for (const server of servers) await cluster.flotilla(["pause", server]);
       let printed = await lab("answer", "page=yes");
       await eventually("the last step is shown", async () => {
