@@ -20,7 +20,7 @@ export const guideEn = {
     write: {
       title: "Three nodes, one Raft log",
       task: (_: Roles) =>
-        "This is a real Kubernetes cluster, running in this tab. Its state is stored in etcd, which runs on the nodes cp1, cp2 and cp3. They replicate a log with the Raft protocol: the leader (marked with a flag) sends each new entry to the followers. An entry is committed once a **quorum**, two of the three, has stored it.",
+        "A real Kubernetes control plane runs in this tab, with simulated containers. Its state is stored in etcd, which runs on the nodes cp1, cp2 and cp3. They replicate a log with the Raft protocol: the leader (marked with a flag) sends each new entry to the followers. An entry is committed once a **quorum**, two of the three, has stored it.",
       choices: (_: Roles) => ["Start three web servers"],
       result: (_before: Roles, _after: Roles, _choice: number) =>
         "Three web servers are now running on the worker nodes. Starting them took many writes to etcd. Each blue mark is a committed entry, stored on at least two nodes.",

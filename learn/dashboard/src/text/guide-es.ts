@@ -11,7 +11,7 @@ export const guideEs: typeof guideEn = {
     write: {
       title: "Tres nodos, un log de Raft",
       task: () =>
-        "Este es un clúster de Kubernetes real que se ejecuta en esta pestaña. Su estado se guarda en etcd, en los nodos cp1, cp2 y cp3. Replican un log con el protocolo Raft: el líder (el de la bandera) envía cada entrada nueva a los seguidores. Una entrada se confirma cuando la ha guardado un **quórum**: dos de los tres.",
+        "En esta pestaña se ejecuta un plano de control de Kubernetes real, con contenedores simulados. Su estado se guarda en etcd, en los nodos cp1, cp2 y cp3. Replican un log con el protocolo Raft: el líder (el de la bandera) envía cada entrada nueva a los seguidores. Una entrada se confirma cuando la ha guardado un **quórum**: dos de los tres.",
       choices: () => ["Iniciar tres servidores web"],
       result: () =>
         "Ahora se ejecutan tres servidores web en los nodos worker. Iniciarlos requirió muchas escrituras en etcd. Cada marca azul es una entrada confirmada, guardada en al menos dos nodos.",
