@@ -22,7 +22,8 @@ export const describeAttempt = ({ lab, step, isRight, what }: Attempt): string =
 export function withSolution(labFile: string, step: string, solution: string): string {
   const file = parse(labFile);
   const index = file.spec.steps.findIndex(({ name }: { name: string }) => name === step);
-  const { answers, blanks, mayFail, waitBefore, ...kept } = file.spec.steps[index];
+  // These fields are about the commands in the step's text.
+  const { answers, blanks, claims, mayFail, waitBefore, ...kept } = file.spec.steps[index];
   file.spec.steps[index] = { ...kept, solution };
   return stringify(file);
 }

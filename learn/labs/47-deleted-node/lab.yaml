@@ -87,4 +87,4 @@ spec:
       mayFail: [kubectl delete node]
       claims:
         - says: drain the node first
-          run: kubectl delete node $worker --dry-run=server 2>&1 | grep -q 'drain the node first'
+          run: echo "$printed" | grep -q 'drain the node first'
