@@ -17,6 +17,8 @@ const ABORTED = 3;
 
 export const EXIT_POLICIES = {
   exercise: { failureCode: 1, shutdownTimeoutMs: 10_000 },
+  // A lab's cleanup may have to restart the control plane.
+  labTest: { failureCode: 1 },
   experiment: { failureCode: ABORTED, shutdownTimeoutMs: 10_000 },
   temporaryCluster: { failureCode: ABORTED },
 } satisfies Record<string, ExitPolicy>;

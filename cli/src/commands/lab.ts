@@ -79,7 +79,8 @@ export function labCommands(program: Command, context: Context): void {
     command.action(async () => {
       const { runLab } = await import("@flotilla/exercise-runner/labs");
       const options = { ...command.opts(), subcommand: name, args: command.args };
-      await runAndExit(context, EXIT_POLICIES.exercise, (context) => runLab(context, options));
+      const policy = name === "test" ? EXIT_POLICIES.labTest : EXIT_POLICIES.exercise;
+      await runAndExit(context, policy, (context) => runLab(context, options));
     });
   }
 }
