@@ -20,6 +20,7 @@ spec:
     kubectl expose deployment $app --port=80
     kubectl get service $app -o jsonpath='{.spec.clusterIP}' > address
     kubectl rollout status deployment/$app --timeout=120s
+  cleanUp: if [ -s workers ]; then kubectl uncordon $(cat workers); fi
   steps:
     - name: predict
       predict:

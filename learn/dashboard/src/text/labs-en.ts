@@ -48,5 +48,5 @@ export const labsEn = {
   finished: (minutes: string) => `You completed this lab in ${minutes} min.`,
   stop: "End the lab",
   reset: "Restart lab",
-  stopHint: "Ending or restarting the lab undoes all your changes.",
+  stopHint: "Ending or restarting the lab undoes its steps.",
 };

@@ -49,5 +49,5 @@ export const labsEs: typeof labsEn = {
   finished: (minutes) => `Has terminado esta práctica en ${minutes} min.`,
   stop: "Terminar la práctica",
   reset: "Reiniciar la práctica",
-  stopHint: "Terminar o reiniciar la práctica deshace todos tus cambios.",
+  stopHint: "Terminar o reiniciar la práctica deshace sus pasos.",
 };
