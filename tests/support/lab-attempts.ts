@@ -33,6 +33,10 @@ export function assertGrade({ step, isRight }: Attempt, problem: string): void {
   const isIncomplete = problem.includes(`step "${step}" was not done`);
 
   // The attempts answer no questions, so only the cluster's state counts.
-  assert.equal(isIncomplete && problem.includes('"kind":"state"'), !isRight, problem);
+  assert.equal(
+    isIncomplete && problem.includes('"kind":"state"'),
+    !isRight,
+    problem || "completed",
+  );
   assert.ok(isIncomplete || problem === "", problem);
 }

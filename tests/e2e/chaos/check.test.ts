@@ -247,6 +247,10 @@ describe("flotilla check", () => {
       "--set=keepOldColumn=true",
     );
     assert.deepEqual([repaired.code, repaired.report?.scenarios.length], [0, 2], repaired.stderr);
+    assert.match(
+      repaired.report.conditions["Values from"],
+      /production.yaml, --set keepOldColumn$/,
+    );
   });
 
   /** Writes the manifests of an example with a change, and returns their path. */

@@ -259,12 +259,13 @@
 - lab: 48
   step: again
   isRight: false
-  what: The student deletes the ReplicaSet by hand after the restart instead of waiting for the garbage collector.
+  what: The student removes the Deployment and its ReplicaSet before the restart, so the new garbage collector isn't tested.
   run: |
+    kubectl delete deployment second --cascade=orphan
+    kubectl delete replicasets --all
+    sleep 3
     flotilla restart controller-manager-leader
-    kubectl delete deployment second
-    kubectl get replicasets -o name | grep second | xargs -r kubectl delete
-    sleep 25
+    sleep 20
 - lab: 49
   step: fix
   isRight: false
