@@ -118,9 +118,10 @@ spec:
           if echo "$printed" | grep -q 'deleted.*dry run'; then echo yes; else echo no; fi
 
     - name: fix
+      # The value is read last. Otherwise, the old object's value and a replacement's key could complete the step together.
       command: |
-        kubectl get password database --request-timeout=3s -o yaml | grep -q 'value: swordfish'
-        flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -ao k8s:enc:aesgcm:v1:new
+        flotilla etcdctl get /registry/lab.example/passwords/$namespace/database | grep -a k8s:enc:aesgcm:v1:new >/dev/null
+        kubectl get password database --request-timeout=3s -o yaml | grep 'value: swordfish'
       done: output != ''
 
     - name: again
