@@ -74,10 +74,11 @@ describe("a cluster with kubeadm's settings", { concurrency: 1 }, () => {
     const script = "i=0; while sleep 99 & [ $i -lt 99 ]; do i=$((i + 1)); echo $i; done";
     await kubectl(`run forks --image=${BUSYBOX} --restart=Never -- sh -c '${script}'`);
     await kubectl("wait pod/forks --for=jsonpath={.status.phase}=Failed --timeout=2m");
-    assert.match(
-      await kubectl("logs forks --tail=2"),
-      /^1\d$[\s\S]*can't fork|can't fork[\s\S]*^1\d$/m,
-    );
+
+    // stdout and stderr are separate pipes, so the error can be anywhere among the numbers.
+    const log = await kubectl("logs forks");
+    assert.match(log, /can't fork/);
+    assert.match(log.match(/^\d+$/gm)?.at(-1) ?? log, /^1\d$/);
   });
 
   test("kube-proxy takes its mode from its ConfigMap", async () => {
