@@ -6,7 +6,10 @@ import { auditPolicyFile } from "@flotilla/cluster-spec/manifests/index.ts";
 import { credentialFiles } from "../certificates/index.ts";
 import { DEFAULT_FILES, kubeletConfigWriter, manifestWriter } from "../nodes/index.ts";
 
-/** They have the host's names and addresses, so a clone gets its own even if they were edited. */
+/**
+ * They have the node's identity, or the host's names and addresses, so a clone gets its own even if
+ * they were edited.
+ */
 const SYSTEM_FILES = [
   "etc/hostname",
   "etc/hosts",
@@ -15,6 +18,7 @@ const SYSTEM_FILES = [
   "etc/crictl.yaml",
   "etc/containerd/config.toml",
   "etc/docker/daemon.json",
+  "etc/docker/key.json", // a private key that Docker before version 23 creates at its first start
   "etc/cni/net.d/10-flotilla.conflist",
 ];
 
