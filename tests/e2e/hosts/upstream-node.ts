@@ -137,9 +137,7 @@ export async function rootfsWith(binaries: readonly string[]): Promise<string> {
   for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) {
     mkdirSync(join(root, name));
   }
-  // Some of conda-forge's binaries need the dynamic loader but no library, and then ldd doesn't
-  // list the loader. A dynamically linked program brings it along.
-  for (const binary of [...binaries, "/usr/bin/env"]) await copyBinary(root, binary);
+  for (const binary of binaries) await copyBinary(root, binary);
   return root;
 }
 
