@@ -14,15 +14,23 @@ const SETTINGS = [
 /** The fixed directory of symlinks to container logs. */
 const LOGS = "/var/log/containers";
 
+/** Returns a function that reverts the host-wide sysctls that upstream's kubelet sets. */
+export function rememberSysctls(): () => void {
+  const settings = SETTINGS.map((name) => `/proc/sys/${name}`).map((file) => ({
+    file,
+    value: readFileSync(file, "utf8"),
+  }));
+  return () => {
+    for (const { file, value } of settings) writeFileSync(file, value);
+  };
+}
+
 /**
  * Returns a function that reverts what upstream's kubelet changes outside of its directory and
  * network namespace. It also kills leftover pods.
  */
 export function rememberKernel(): () => Promise<void> {
-  const settings = SETTINGS.map((name) => `/proc/sys/${name}`).map((file) => ({
-    file,
-    value: readFileSync(file, "utf8"),
-  }));
+  const restoreSysctls = rememberSysctls();
   const root = "/sys/fs/cgroup";
   const groups = [root, ...readdirSync(root).map((name) => join(root, name))].map((dir) =>
     join(dir, "kubepods"),
@@ -30,7 +38,7 @@ export function rememberKernel(): () => Promise<void> {
   const missing = groups.filter((group) => !existsSync(group));
   const hadLogs = existsSync(LOGS);
   return async () => {
-    for (const { file, value } of settings) writeFileSync(file, value);
+    restoreSysctls();
     if (!hadLogs) rmSync(LOGS, { recursive: true, force: true });
     await eventually("the pod cgroups are gone", () => {
       missing.filter(existsSync).forEach(removeGroup);

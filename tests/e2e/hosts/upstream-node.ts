@@ -8,6 +8,7 @@ import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { type DirectoryImage, packImages } from "@flotilla/oci/pack-directory.ts";
 import { eventually } from "@flotilla/testing";
 import { busyboxRootfs } from "../../support/images.ts";
+import { rememberSysctls } from "../../support/kernel-settings.ts";
 import { failure, type Result } from "../../support/run.ts";
 import type { Host } from "./lan.ts";
 
@@ -51,6 +52,9 @@ const CONTROLLERS = [
 
 /** Starts what kubeadm expects on a host. Everything exits when the host is powered off. */
 export async function prepareUpstreamNode(host: Host): Promise<void> {
+  // With several nodes, the values from before the first one are written last.
+  process.prependOnceListener("exit", rememberSysctls());
+
   // Upstream's kubelet exits unless it can set global sysctls, such as vm.overcommit_memory. For
   // the controller manager, it creates a directory in /usr/libexec, which is read-only here.
   await host.sh(`mount -o remount,bind,rw /proc/sys
