@@ -203,6 +203,9 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
 
   for (const node of spec.nodes) prepareNode({ ...options, node });
   writeFileSync(join(layout.manifests, "etcd.yaml"), "edited");
+  // The node's Docker engine writes this one.
+  mkdirSync(join(layout.root, "etc/docker"), { recursive: true });
+  writeFileSync(join(layout.root, "etc/docker/key.json"), "{}");
 
   const generated = generatedFiles(layout.root).map((path) => join(layout.root, path));
   const files = readdirSync(layout.root, { recursive: true, withFileTypes: true }).filter((entry) =>
