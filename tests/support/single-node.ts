@@ -6,15 +6,20 @@ import { busyboxRootfs } from "./images.ts";
 /**
  * Starts the smallest cluster: one control plane node that also runs pods.
  * @param fields further top-level fields of the Cluster file
+ * @param flags further options of `flotilla up`
  */
-export async function upSingleNode(cluster: TestCluster, fields: object = {}): Promise<void> {
+export async function upSingleNode(
+  cluster: TestCluster,
+  fields: object = {},
+  flags: string[] = [],
+): Promise<void> {
   const file = {
     kind: "Cluster",
     apiVersion: "flotilla.dev/v1alpha1",
     nodes: [{ role: "control-plane", taints: [] }],
     ...fields,
   };
-  await cluster.flotilla(["up", "--runtime", "process", "--config", "-"], {
+  await cluster.flotilla(["up", "--runtime", "process", "--config", "-", ...flags], {
     stdin: JSON.stringify(file),
   });
 }

@@ -39,10 +39,12 @@ const listNodes = () =>
   );
 
 before(async () => {
-  await upSingleNode(cluster, {
+  const fields = {
     upstream: await fetchNodeRelease(PREVIOUS_RELEASE),
     nodes: [{ role: "control-plane", taints: [] }, { role: "worker" }],
-  });
+  };
+  // A cluster file needs consent to run the programs in a directory of the host.
+  await upSingleNode(cluster, fields, ["--allow-host-access"]);
 });
 after(() => cluster.destroy());
 
