@@ -1,3 +1,5 @@
+// All cases take about three hours. They are spread over several test files, because `--resume`
+// repeats a whole file.
 import { after, before, describe, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { checkFlaw, checkTwin, listCases, provideImage } from "./rebuilds.ts";
@@ -56,13 +58,21 @@ const PACKAGES = [
   "pgbouncer",
 ];
 
-describe("rebuilt bug reports", () => {
-  const cluster = new TestCluster("bug-reports");
-  before(() => provideImage(cluster, PACKAGES));
-  after(() => cluster.destroy());
+/** The number of files `cases-N.test.ts`. */
+const PART_COUNT = 6;
 
-  for (const name of listCases()) {
-    test(`${name} gets its cause`, () => checkFlaw(cluster, name));
-    test(`${name} passes once it is repaired`, () => checkTwin(cluster, name));
-  }
-});
+/** Defines the tests of one part of the cases. Parts are numbered from 1. */
+export function testPart(part: number): void {
+  const names = listCases().filter((_, index) => index % PART_COUNT === part - 1);
+
+  describe(`rebuilt bug reports, part ${part} of ${PART_COUNT}`, () => {
+    const cluster = new TestCluster("bug-reports");
+    before(() => provideImage(cluster, PACKAGES));
+    after(() => cluster.destroy());
+
+    for (const name of names) {
+      test(`${name} gets its cause`, () => checkFlaw(cluster, name));
+      test(`${name} passes once it is repaired`, () => checkTwin(cluster, name));
+    }
+  });
+}
