@@ -1,3 +1,3 @@
 import { testPart } from "./parts.ts";
 
-testPart(1);
+testPart(import.meta.filename);

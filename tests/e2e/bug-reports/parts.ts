@@ -1,5 +1,8 @@
-// All cases take about three hours. They are spread over several test files, because `--resume`
-// repeats a whole file.
+// The cases take hours. They are spread over the files `cases-N.test.ts`, because `--resume` repeats
+// a whole file.
+import assert from "node:assert/strict";
+import { globSync } from "node:fs";
+import { basename } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { checkFlaw, checkTwin, listCases, provideImage } from "./rebuilds.ts";
@@ -58,14 +61,17 @@ const PACKAGES = [
   "pgbouncer",
 ];
 
-/** The number of files `cases-N.test.ts`. */
-const PART_COUNT = 6;
+/**
+ * Defines the tests of one file's share of the cases. Every case belongs to exactly one file.
+ * @param file the path of the calling file
+ */
+export function testPart(file: string): void {
+  const files = globSync("cases-*.test.ts", { cwd: import.meta.dirname }).sort();
+  const part = files.indexOf(basename(file));
+  assert.notEqual(part, -1, `${file} must be named cases-N.test.ts`);
+  const names = listCases().filter((_, index) => index % files.length === part);
 
-/** Defines the tests of one part of the cases. Parts are numbered from 1. */
-export function testPart(part: number): void {
-  const names = listCases().filter((_, index) => index % PART_COUNT === part - 1);
-
-  describe(`rebuilt bug reports, part ${part} of ${PART_COUNT}`, () => {
+  describe(`rebuilt bug reports, part ${part + 1} of ${files.length}`, () => {
     const cluster = new TestCluster("bug-reports");
     before(() => provideImage(cluster, PACKAGES));
     after(() => cluster.destroy());
