@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { forwardDatagrams } from "@flotilla/forwarding/udp-tunnel.ts";
 import { FakeClock } from "@flotilla/testing";
 import { handleForward } from "./forward.ts";
@@ -55,4 +56,37 @@ test("datagrams cross the relay whole, in one flow for each client, which expire
   await Promise.all(closed);
   assert.equal(await request(first, 6), "6 bytes");
   assert.equal(closed.length, 3);
+});
+
+test("a source port that is in use is replaced by a following one, not by the kernel's choice", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "tcp-tunnel-"));
+  const relay = createServer((tunnel) => void handleForward(tunnel, new FakeClock()));
+  const pod = createServer();
+  const occupant = createServer();
+  t.after(() => {
+    for (const server of [relay, pod, occupant]) server.close();
+    rmSync(dir, { recursive: true });
+  });
+  await once(relay.listen(join(dir, "sock")), "listening");
+  await once(pod.listen(0, HOST), "listening");
+  const readSourcePort = async (): Promise<number> => {
+    const target = `${HOST}:${(pod.address() as AddressInfo).port}`;
+    const [[accepted], tunnel] = await Promise.all([
+      once(pod, "connection"),
+      connectInside(join(dir, "sock"), target),
+    ]);
+    const { remotePort } = accepted;
+    accepted.destroy();
+    tunnel.destroy();
+    return remotePort;
+  };
+
+  const taken = (await readSourcePort()) + 1;
+  // Another process of the host may use that port already, or some of the following ones.
+  await once(occupant.listen(taken, HOST), "listening").catch((error) =>
+    assert.equal(error.code, "EADDRINUSE"),
+  );
+  const next = await readSourcePort();
+
+  assert.ok(taken < next && next < taken + 16, `port ${next} has replaced port ${taken}`);
 });

@@ -8,8 +8,10 @@ const MAX_LINE_BYTES = 256;
 const DIAL_TIMEOUT_MS = 3000;
 /** Linux's ephemeral ports. */
 const SOURCE_PORTS = { first: 32_768, count: 28_232 };
+/** How many source ports are tried in turn for one connection. */
+const MAX_PORT_ATTEMPTS = 16;
 
-let connectionCount = 0;
+let usedPortCount = 0;
 
 /**
  * Connects flotillad, which runs on the host, to an address inside of the cluster's network. The
@@ -40,15 +42,20 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
  * Opens a connection from the next source port. The relay stands for many clients, but has one
  * address. conntrack remembers an unanswered SYN for two minutes, and sends the next one from that
  * port to the same dead pod. The kernel's own choice repeats ports within seconds, so they are used
- * in turn instead.
+ * in turn instead. A port that is in use is skipped, because the kernel might replace it with one of
+ * those ports. The kernel only chooses after many in a row were in use.
  */
-function dialFromNextPort(clock: Clock, host: string, port: number): Promise<Socket> {
-  const localPort = SOURCE_PORTS.first + (connectionCount % SOURCE_PORTS.count);
-  connectionCount++;
-  return dial(clock, host, port, DIAL_TIMEOUT_MS, localPort).catch((error) => {
-    if (!hasErrorCode(error, "EADDRINUSE", "EADDRNOTAVAIL")) throw error;
-    return dial(clock, host, port, DIAL_TIMEOUT_MS);
-  });
+async function dialFromNextPort(clock: Clock, host: string, port: number): Promise<Socket> {
+  for (let attempt = 0; attempt < MAX_PORT_ATTEMPTS; attempt++) {
+    const localPort = SOURCE_PORTS.first + (usedPortCount % SOURCE_PORTS.count);
+    usedPortCount++;
+    try {
+      return await dial(clock, host, port, DIAL_TIMEOUT_MS, localPort);
+    } catch (error) {
+      if (!hasErrorCode(error, "EADDRINUSE", "EADDRNOTAVAIL")) throw error;
+    }
+  }
+  return dial(clock, host, port, DIAL_TIMEOUT_MS);
 }
 
 function readLine(client: Socket): Promise<string | undefined> {
