@@ -31,9 +31,24 @@ export interface HarnessOptions {
   exec?: Exec;
 }
 
+/**
+ * The directories that the harness has created. `stop` can't always delete them for good, because a
+ * test may keep one, and a sync that is under way can create it again.
+ */
+const roots: string[] = [];
+process.once("exit", () => {
+  for (const root of roots) rmSync(root, { recursive: true, force: true });
+});
+
+function createRoot(): string {
+  const root = mkdtempSync(join(tmpdir(), "kubelet-test-"));
+  roots.push(root);
+  return root;
+}
+
 /** Starts a complete kubelet with a runtime and an API server in memory. It runs in real time. */
 export async function startHarness(options: HarnessOptions = {}) {
-  const root = options.root ?? mkdtempSync(join(tmpdir(), "kubelet-test-"));
+  const root = options.root ?? createRoot();
   const runtime = options.runtime ?? new FakeRuntime();
   const api = options.api ?? new FakeApiClient(systemClock);
   const deps = { clock: systemClock, random: seededRandom(7), log: options.log ?? silentLogger };
