@@ -29,7 +29,15 @@ spec:
   setUp: |
     kubectl label namespace $namespace team=$team pod-security.kubernetes.io/enforce=baseline
     kubectl create -f manifests
-    until kubectl exec $db-0 -- sh -c "echo $order $olderOrder > /var/lib/db/orders" 2>/dev/null; do sleep 0.2; done
+    until kubectl exec $db-0 -- sh -c "echo $order $olderOrder > /var/lib/db/orders" 2>/dev/null; do
+      # For up to a minute after an outage of the API, the scheduler's cache can still have the previous drill's claim of the same name.
+      # The scheduler then places the pod without asking for a volume, and the pod would never start.
+      if [ -n "$(field pod/$db-0 '{.spec.nodeName}' --ignore-not-found)" ] && [ -z "$(field pvc/data-$db-0 '{.spec.volumeName}')" ]; then
+        kubectl delete pod $db-0 --ignore-not-found
+        sleep 5
+      fi
+      sleep 0.2
+    done
   # Customers don't need the API server, but this request does.
   probe: |
     if has_order; then exit 0; fi

@@ -11,10 +11,15 @@ import { TestCluster } from "../../support/cluster.ts";
 const TIMEOUT_MS = 3_600_000;
 
 /** Gives the tests of a file a cluster, and functions that run `flotilla drill` in it. */
-export function useDrillCluster() {
+export function useDrillCluster(controlPlanes = 3) {
   const cluster = new TestCluster("d");
   before(() =>
-    cluster.flotilla(["up", "--runtime", "process", "--control-planes", "3", "--workers", "2"]),
+    cluster.flotilla([
+      "up",
+      "--runtime=process",
+      `--control-planes=${controlPlanes}`,
+      "--workers=2",
+    ]),
   );
   after(() => cluster.destroy());
 
