@@ -2,6 +2,7 @@
 // The scheduler can then see a drill's new pods together with the claim of the previous drill.
 // Requires: root
 import { test } from "node:test";
+import { type PersistentVolumeClaim, SELECTED_NODE } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import { ok } from "../../support/run.ts";
 import { useDrillCluster } from "./fixture.ts";
@@ -39,6 +40,10 @@ async function freezeSchedulersClaims(): Promise<() => Promise<void>> {
   };
 }
 
+/**
+ * Whether the scheduler has placed a pod without asking for its volume. The kubelet's event alone
+ * doesn't show that, because it can also appear briefly while a claim is being bound.
+ */
 async function hasPodWithoutVolume(): Promise<boolean> {
   const events = await cluster.kubectl(
     "get",
@@ -46,7 +51,10 @@ async function hasPodWithoutVolume(): Promise<boolean> {
     "-A",
     "--field-selector=reason=FailedMount",
   );
-  return events.includes("PVC is not bound");
+  if (!events.includes("PVC is not bound")) return false;
+
+  const claims = await cluster.json<{ items: PersistentVolumeClaim[] }>("get", "pvc", "-A");
+  return claims.items.some(({ metadata }) => !metadata.annotations?.[SELECTED_NODE]);
 }
 
 test("reset deploys the database although the scheduler still sees its old claim", async () => {
